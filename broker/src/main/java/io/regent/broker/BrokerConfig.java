@@ -74,9 +74,10 @@ public final class BrokerConfig extends AbstractConfig {
     }
 
     /**
-     * Reads a properties file, which may be a pipe, and applies {@code overrides} to it. Logs what is probably not intended.
+     * Reads a properties file, which may be a pipe, and applies {@code overrides} to it. Logs warnings about suspicious
+     * settings.
      *
-     * @throws ConfigException with the file, or with each invalid key and the reason
+     * @throws ConfigException naming the file, or each invalid key and the reason
      */
     public static BrokerConfig load(Path file, Map<String, String> overrides) {
         PropertiesFile read = PropertiesFile.read(file, overrides);
@@ -90,7 +91,7 @@ public final class BrokerConfig extends AbstractConfig {
         return config;
     }
 
-    /** As {@link #load}, from values in memory. */
+    /** Like {@link #load}, but takes the properties from a map. */
     public static BrokerConfig fromMap(Map<String, String> properties) {
         BrokerConfig config = parseWithoutInvalidGroupValues(resolved(properties));
         ConfigWarnings.of(config).forEach(LOG::warn);
@@ -106,8 +107,8 @@ public final class BrokerConfig extends AbstractConfig {
     }
 
     /**
-     * Kafka rejects invalid values for one listener. Regent drops them with a warning, since earlier releases accepted such files,
-     * but not if that could weaken a listener's security.
+     * Kafka rejects invalid listener-specific values. Regent drops them with a warning, since earlier releases accepted
+     * such files, but not if that could weaken a listener's security.
      */
     private static BrokerConfig parseWithoutInvalidListenerValues(Map<String, String> properties) {
         Map<String, String> invalid = ListenerKey.invalidValues(properties, definitions());
@@ -162,7 +163,7 @@ public final class BrokerConfig extends AbstractConfig {
         List<String> problems = new ArrayList<>();
         for (ConfigValue value : DEFINITION.validate(properties)) {
             if (DEFINITION.configKeys().containsKey(value.name())) {
-                // A value that cannot be parsed has a second error, that it is missing.
+                // Report only the first error, because a value that cannot be parsed is also reported as missing.
                 value.errorMessages().stream().limit(1).forEach(problems::add);
             }
         }
@@ -185,7 +186,10 @@ public final class BrokerConfig extends AbstractConfig {
         return Maps.filterKeys(GroupKeys.NEWER_DEFAULTS, key -> !originals().containsKey(key));
     }
 
-    /** The keys of groups whose invalid values {@link #load} or {@link #fromMap} has left out, each with the reason. */
+    /**
+     * The group coordinator's keys that {@link #load} or {@link #fromMap} ignored because of invalid values, each with
+     * the reason.
+     */
     public Map<String, String> ignored() {
         return ignored;
     }
@@ -218,7 +222,7 @@ public final class BrokerConfig extends AbstractConfig {
         return getBoolean(ServerConfigs.BROKER_ID_GENERATION_ENABLE_CONFIG);
     }
 
-    /** Generated ids are larger than this one. */
+    /** The highest id reserved for manual assignment. Generated ids are larger. */
     public int reservedBrokerMaxId() {
         return getInt(ServerConfigs.RESERVED_BROKER_MAX_ID_CONFIG);
     }
@@ -384,17 +388,21 @@ public final class BrokerConfig extends AbstractConfig {
         return getString(ReplicationConfigs.INTER_BROKER_PROTOCOL_VERSION_CONFIG);
     }
 
-    /** Whether a refused connection means that a peer is dead, or only the expiry of its session. */
+    /**
+     * Whether a refused connection proves that a peer is dead. If false, only the expiry of the peer's session does.
+     */
     public boolean failureDetectionByConnection() {
         return getString(RegentConfigs.FAILURE_DETECTION_CONFIG).equals(RegentConfigs.FAILURE_DETECTION_CONNECTION);
     }
 
-    /** After how long without a response this node alone declares a hung peer dead; 0 for never. */
+    /**
+     * How long a peer may be unresponsive before this node declares it dead without consulting others; 0 disables this.
+     */
     public long heartbeatTimeoutMs() {
         return getLong(RegentConfigs.HEARTBEAT_TIMEOUT_MS_CONFIG);
     }
 
-    /** After how long without a response this node reports a peer as silent; 0 for never. */
+    /** How long a peer may be unresponsive before this node reports it as silent; 0 disables this. */
     public long silenceTimeoutMs() {
         return failureDetectionByConnection() ? getLong(RegentConfigs.SILENCE_TIMEOUT_MS_CONFIG) : 0;
     }

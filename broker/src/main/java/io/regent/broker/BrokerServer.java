@@ -45,7 +45,9 @@ public final class BrokerServer {
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    /** Null while there is none, so that setting it needs no memory. */
+    /**
+     * Why the broker failed, or null. This is no Optional, because the field must be settable when the heap is full.
+     */
     private volatile String failure;
 
     private BrokerServer(BrokerConfig config, RunningNode running, ShutdownStack parts, EssentialThreads threads) {
@@ -73,13 +75,13 @@ public final class BrokerServer {
     public static BrokerServer start(BrokerConfig config, Consumer<String> onThreadDeath) {
         long startNs = System.nanoTime();
         EssentialThreads threads = new EssentialThreads("broker");
-        // Empty if the start fails, which closes the parts itself.
+        // The result is empty if the start fails. A failed start closes the parts itself.
         CompletableFuture<Optional<BrokerServer>> started = new CompletableFuture<>();
         threads.startWatching(reason -> {
             try {
                 onThreadDeath.accept(reason);
             } finally {
-                // No lambda here: linking one needs memory.
+                // Avoid a lambda here, because linking a lambda needs memory and the heap may be full.
                 if (started.join().isPresent()) {
                     started.join().get().fail(reason);
                 }

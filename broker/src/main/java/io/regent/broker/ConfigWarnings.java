@@ -42,7 +42,7 @@ public final class ConfigWarnings {
         this.config = config;
     }
 
-    /** Each warning names its key. */
+    /** Returns the warnings for a configuration. Each warning names its key. */
     public static List<String> of(BrokerConfig config) {
         ConfigWarnings found = new ConfigWarnings(config);
         config.given().forEach(found::checkKey);
@@ -99,7 +99,10 @@ public final class ConfigWarnings {
                         + String.join(" or ", prefixes));
     }
 
-    /** An operator who sets these keys expects a listener to be protected. */
+    /**
+     * Detects an SSL or SASL key that applies to no listener with that protocol. An operator who sets such a key
+     * expects protection.
+     */
     private Optional<String> missingProtocol(String key) {
         Optional<ListenerKey> own = ListenerKey.parse(key);
         List<String> protocols = config.listeners().stream()
@@ -114,7 +117,10 @@ public final class ConfigWarnings {
                 .map(layer -> (own.isEmpty() ? "no listener in the file uses " : "the listener does not use ") + layer);
     }
 
-    /** A comma alone is no mistake, since distinguished names contain commas. */
+    /**
+     * Warns if super.users separates principals by commas or spaces. A comma alone is no mistake, since distinguished
+     * names contain commas.
+     */
     private void checkSuperUsers() {
         for (String entry : Splitter.on(';').trimResults().split(config.given().getOrDefault("super.users", ""))) {
             if (entry.matches(".*[,\\s]User:.*")) {

@@ -52,7 +52,11 @@ public record ListenerConfig(
         protocols = Map.copyOf(protocols);
     }
 
-    /** The endpoint that is bound for this listener, if there is one. */
+    /**
+     * Returns the endpoint that is bound for this listener.
+     *
+     * @throws IllegalArgumentException if there is no such listener
+     */
     public Endpoint boundFor(ListenerName name) {
         return bound.stream()
                 .filter(endpoint -> nameOf(endpoint).equals(name))
@@ -145,14 +149,14 @@ public record ListenerConfig(
         try {
             int port = Integer.parseInt(digits);
             if (port < 0 && key.equals(SocketServerConfigs.ADVERTISED_LISTENERS_CONFIG)) {
-                // As 0, it stands for the bound port.
+                // A negative advertised port stands for the bound port, like port 0.
                 return 0;
             }
             if (port >= 0 && port <= MAX_PORT) {
                 return port;
             }
         } catch (NumberFormatException tooManyDigits) {
-            // Reported below, together with the ports that do fit an int.
+            // This error is reported below, like any other port that is out of range.
         }
         problems.add(key + ": the port of '" + entry + "' is not between 0 and " + MAX_PORT);
         return 0;
@@ -222,7 +226,7 @@ public record ListenerConfig(
         }
     }
 
-    /** Why this listener cannot be the control plane's, if it cannot. */
+    /** Returns why this listener cannot serve the control plane, or empty if it can. */
     Optional<String> controlPlaneProblem(ListenerName controlPlane) {
         String prefix = SocketServerConfigs.CONTROL_PLANE_LISTENER_NAME_CONFIG + ": " + controlPlane.value();
         if (!names(advertised).contains(controlPlane.value())) {

@@ -45,7 +45,10 @@ final class SecurityChecks {
         return problems;
     }
 
-    /** This node logs in to the same listener of other nodes. */
+    /**
+     * Checks that the listener enables the inter-broker mechanism, with which this node logs in to the same listener of
+     * other nodes.
+     */
     private static void checkOwnMechanism(
             AbstractConfig config, ListenerName name, String role, List<String> problems) {
         List<?> mechanisms =

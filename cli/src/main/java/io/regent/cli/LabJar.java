@@ -21,7 +21,10 @@ final class LabJar {
 
     private LabJar() {}
 
-    /** Empty if the jar was removed. Sets the calling thread's context class loader, by which Kafka's clients find classes. */
+    /**
+     * Returns the lab's command providers, or none if the jar was removed. Sets the calling thread's context class
+     * loader, by which Kafka's clients find classes.
+     */
     static List<CommandProvider> providers() {
         Thread.currentThread().setContextClassLoader(LOADER);
         return ServiceLoader.load(CommandProvider.class, LOADER).stream()
@@ -32,8 +35,8 @@ final class LabJar {
     private static ClassLoader loader() {
         ClassLoader parent = LabJar.class.getClassLoader();
         try {
-            // Not the code source: a class from an archive has none once the jars that the archive was made from have
-            // moved.
+            // Find the jar through a resource. A class from a class archive has no code source once the original jars
+            // have moved.
             if (!(LabJar.class.getResource("LabJar.class").openConnection() instanceof JarURLConnection inside)) {
                 return parent;
             }

@@ -74,7 +74,10 @@ public final class Main {
         return exitCode;
     }
 
-    /** This needs no parser. The JVM cannot archive picocli's classes, and loading them would take a fifth of a broker's start. */
+    /**
+     * Detects {@code regent broker FILE}, which runs without the parser. The JVM cannot archive picocli's classes, and
+     * loading them would take a fifth of a broker's start.
+     */
     private static boolean isBrokerWithFileOnly(String[] arguments) {
         return arguments.length == 2 && arguments[0].equals("broker") && new File(arguments[1]).isFile();
     }
@@ -124,7 +127,7 @@ public final class Main {
         command.getSubcommands().values().forEach(Main::addHelp);
     }
 
-    /** With --help, picocli passes over words that it does not know. */
+    /** Reports unknown words before running the command, because picocli ignores them when --help is given. */
     private static int execute(ParseResult parsed) {
         for (CommandLine command : parsed.asCommandLineList()) {
             Mistakes.unknownWord(command)

@@ -92,8 +92,8 @@ final class RegentCommand implements Callable<Integer> {
     }
 
     /**
-     * The commands that these arguments can refer to. For a server or a client only its own: picocli reads each command by reflection, which
-     * would delay the start.
+     * The commands that these arguments can refer to. A server or client command is loaded alone, because picocli reads
+     * each command by reflection, which would delay the start.
      */
     static List<Object> subcommands(String[] words) {
         Supplier<Object> alone = words.length == 0 ? null : LOADED_ALONE.get(words[0]);

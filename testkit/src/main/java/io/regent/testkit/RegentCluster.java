@@ -27,13 +27,13 @@ import java.util.regex.Pattern;
  *
  * <p>Thread-safe: faults may be injected by several threads. Every method that takes a broker id throws
  * {@link IllegalArgumentException} if the cluster has no such broker, and every method except {@link #close} throws
- * {@link IllegalStateException} after that.
+ * {@link IllegalStateException} once the cluster is closed.
  */
 public final class RegentCluster implements AutoCloseable {
     private final AtomicReference<RunningCluster> running;
     private final boolean shared;
 
-    /** Starts the cluster. A shared one ignores {@link #close}. */
+    /** Starts the cluster. A shared cluster ignores {@link #close}. */
     RegentCluster(ClusterPlan plan, boolean shared) {
         this.running = new AtomicReference<>(BrokerClasses.start(plan));
         this.shared = shared;
@@ -46,7 +46,7 @@ public final class RegentCluster implements AutoCloseable {
 
     /** Describes the cluster to start. Not thread-safe. It can start several clusters, one after another. */
     public static final class Builder {
-        /** Such a name needs no escapes in a JAAS entry or a znode's path. */
+        /** User names are restricted so that they need no escapes in a JAAS entry or a znode's path. */
         private static final Pattern USER_NAME = Pattern.compile("\\w[\\w.-]*");
 
         private static final Set<String> SUPER_USERS = Set.of("admin", "broker");
@@ -80,7 +80,7 @@ public final class RegentCluster implements AutoCloseable {
         /**
          * Sets a property of every broker, as in server.properties.
          *
-         * @throws IllegalArgumentException if the cluster sets this one itself, as {@code broker.id}
+         * @throws IllegalArgumentException if the cluster sets this property itself, such as {@code broker.id}
          */
         public Builder property(String key, String value) {
             OwnProperties.requireOther(key);
@@ -96,7 +96,7 @@ public final class RegentCluster implements AutoCloseable {
         /**
          * As {@link #topic(String)}, with this many partitions.
          *
-         * @throws IllegalArgumentException if that is less than 1
+         * @throws IllegalArgumentException if {@code partitions} is less than 1
          */
         public Builder topic(String name, int partitions) {
             return topic(name, new TopicPlan(Optional.of(partitions), Optional.empty(), Map.of()));
@@ -315,7 +315,8 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
-     * Brings a broker back: one that was killed or stopped starts, and one that hangs continues as after SIGCONT. Returns when all others know it.
+     * Brings a broker back. A killed or stopped broker starts, and a hung broker continues as after SIGCONT. Returns
+     * when all other brokers see it as live.
      *
      * @throws IllegalStateException if the broker runs, or cannot start
      */

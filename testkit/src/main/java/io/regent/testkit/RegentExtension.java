@@ -54,11 +54,11 @@ public final class RegentExtension
     }
 
     /**
-     * An extension whose cluster lasts until the end of the JUnit run. All such extensions whose builders have equal settings have the
-     * same cluster.
+     * An extension whose cluster lasts until the end of the JUnit run. All such extensions whose builders have equal
+     * settings have the same cluster.
      *
-     * <p>Topics, records and groups stay from class to class. Brokers that a class has left down or hanging are started before the next
-     * class, unless another one uses the cluster at that time.
+     * <p>Topics, records and groups stay from class to class. Brokers that a class has left down or hanging are started
+     * before the next class, unless another class uses the cluster at that time.
      */
     public static RegentExtension shared(RegentCluster.Builder builder) {
         return new RegentExtension(ClusterHolder.shared(builder.plan()));

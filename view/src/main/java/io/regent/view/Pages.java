@@ -157,7 +157,7 @@ final class Pages implements HttpHandler {
         void write(OutputStream out, Map<String, String> parameters) throws IOException;
     }
 
-    /** Likewise, for a thing that may be missing. */
+    /** Like {@link Json}, but for a resource that may not exist. */
     @FunctionalInterface
     private interface Search {
         Lookup write(OutputStream out, Map<String, String> parameters) throws IOException;

@@ -275,7 +275,7 @@ public final class BrokerApis implements AutoCloseable {
         new DelegationTokensHandler(components.tokens()).register(router);
     }
 
-    /** Rights come before the quota, so that a denied change uses none of it. */
+    /** Authorization precedes the mutation quota, so that a denied change uses no quota. */
     private RequestHandler mutation(RequestHandler handler) {
         MetadataCache metadata = components.metadata();
         return new TopicRightsHandler(

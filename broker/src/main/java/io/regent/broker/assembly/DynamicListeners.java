@@ -36,7 +36,10 @@ import org.slf4j.LoggerFactory;
 final class DynamicListeners implements DynamicConfig.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicListeners.class);
 
-    /** A check only reads the modification times of the files. */
+    /**
+     * How often the store files are checked for changes. The check is cheap, because it reads only their modification
+     * times.
+     */
     private static final long FILE_CHECK_INTERVAL_MS = 5_000;
 
     private final RequestServer server;
@@ -65,7 +68,7 @@ final class DynamicListeners implements DynamicConfig.Listener {
     /**
      * Logs the findings that are warnings.
      *
-     * @throws ConfigException with the fatal ones
+     * @throws ConfigException if any finding is fatal
      */
     static void report(List<Finding> findings) {
         findings.stream().filter(finding -> !finding.fatal()).forEach(finding -> LOG.warn("{}", finding.message()));
@@ -109,7 +112,10 @@ final class DynamicListeners implements DynamicConfig.Listener {
         withTls(applied, changes.opened()).forEach(stores -> report(findings(stores)));
     }
 
-    /** Renews stores whenever their files change. A standby controller-only node is in no metadata, so no request can tell it to. */
+    /**
+     * Renews stores whenever their files change. A standby controller-only node does not appear in the metadata, so no
+     * client can ask it to reload.
+     */
     void followFiles(Scheduler scheduler) {
         var unused = scheduler.schedule(
                 "store-files", this::reloadChangedFiles, FILE_CHECK_INTERVAL_MS, FILE_CHECK_INTERVAL_MS);
@@ -160,7 +166,11 @@ final class DynamicListeners implements DynamicConfig.Listener {
         report(findings(stores));
     }
 
-    /** @throws ConfigException that names the keys and files, if the action fails */
+    /**
+     * Runs the action on each chosen TLS listener that stays open.
+     *
+     * @throws ConfigException naming the keys and files, if the action fails
+     */
     private void forKeptTls(
             ListenerChanges changes, Predicate<ListenerName> chosen, BiConsumer<ListenerStores, TlsContext> action) {
         for (ListenerStores stores : withTls(changes.next(), changes.kept())) {

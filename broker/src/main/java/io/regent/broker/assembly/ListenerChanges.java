@@ -30,7 +30,7 @@ public record ListenerChanges(BrokerConfig now, BrokerConfig next) {
         return next.listeners().stream().filter(now.listeners()::contains).toList();
     }
 
-    /** The changed keys of a listener that it reads only when it is opened. */
+    /** The changed keys that take effect only when the listener is opened again. */
     public Set<String> deferredKeys(ListenerName listener) {
         return new TreeSet<>(
                 Sets.filter(changedKeys(), key -> key.startsWith(listener.configPrefix()) && !appliesAtOnce(key)));
@@ -45,7 +45,8 @@ public record ListenerChanges(BrokerConfig now, BrokerConfig next) {
 
     /** @throws ConfigException if a running broker cannot make this change */
     public void check() {
-        // As in Kafka, a listener's own keys may change by themselves. They apply from the next start.
+        // As in Kafka, a change of only listener-specific keys is accepted. Keys that cannot apply at once apply from
+        // the next start.
         if (changedKeys().stream().noneMatch(DynamicKeys::isOfListeners)) {
             return;
         }

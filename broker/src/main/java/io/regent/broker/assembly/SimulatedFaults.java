@@ -48,11 +48,11 @@ final class SimulatedFaults implements Faults {
     public void cutOff() {
         resume();
         cutOff = true;
-        // The stack takes every step even if one fails, the last pushed first.
+        // The stack runs the steps in reverse order, and continues if a step fails.
         ShutdownStack steps = new ShutdownStack();
         steps.push("logs for writing", logs::stopWriting);
         steps.push("connections", server::disconnect);
-        // First, or the broker would register again when its peers find its ports closed.
+        // This step runs first. Otherwise the broker would register again when its peers find its ports closed.
         steps.push("connection to ZooKeeper", zooKeeper::abandon);
         steps.closeAll();
     }

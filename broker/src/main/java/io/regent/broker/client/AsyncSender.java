@@ -21,7 +21,7 @@ import org.apache.kafka.common.utils.Timer;
  * <p>Any thread may send. Futures complete on a sender thread, which must not be blocked. Nothing is sent twice.
  */
 public final class AsyncSender implements AutoCloseable {
-    /** For all threads together. */
+    /** The total time that closing waits for all sender threads. */
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
     private final String name;

@@ -51,17 +51,20 @@ public final class BlockingSender implements AutoCloseable {
     private static final class Peer {
         private final Node node;
 
-        /** Null while there is none. */
+        /** The connection to the broker, or null while disconnected. */
         private BrokerConnection connection;
 
         private long usedMs;
 
-        /** Attempts to connect that failed in a row, and those of them that failed in TLS or the login. */
+        /**
+         * The number of consecutive failed connection attempts. The next field counts those that failed in TLS or the
+         * login.
+         */
         private int failures;
 
         private int rejections;
 
-        /** Until then requests fail with {@link #lastFailure}. */
+        /** The end of the back-off, until which requests fail with {@link #lastFailure}. */
         private long retryMs;
 
         private String lastFailure = "";
@@ -120,7 +123,7 @@ public final class BlockingSender implements AutoCloseable {
         return send(node, request, interruption, ResponseBuffer.onHeap());
     }
 
-    /** Likewise, but the records of the response stay in the given buffer. */
+    /** Sends a request and waits. The records of the response stay in the given buffer. */
     public ClientResponse send(
             Node node,
             AbstractRequest.Builder<? extends AbstractRequest> request,
@@ -140,7 +143,7 @@ public final class BlockingSender implements AutoCloseable {
         } catch (IOException e) {
             throw failed(peer, e, "ended before the response arrived");
         } catch (RuntimeException | Error e) {
-            // The response may still come, and would be taken for that of the next request.
+            // Disconnect, because a late response would be mistaken for the response to the next request.
             peer.disconnect();
             throw e;
         }
@@ -215,7 +218,7 @@ public final class BlockingSender implements AutoCloseable {
         return new IOException(peer.lastFailure, cause);
     }
 
-    /** Whether a request would be sent without connecting first, as far as the last one has shown. */
+    /** Whether the connection to this broker was still open after the last request. */
     boolean isConnected(Node node) {
         Peer peer = peers.get(node.id());
         return peer != null && peer.connection != null && peer.isAt(node);

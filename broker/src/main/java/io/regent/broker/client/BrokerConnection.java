@@ -20,17 +20,23 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * Kafka's protocol on one connection to a broker: the login, the versions, and one request at a time. One thread at a time. After an
- * exception it must be closed, unless that came from {@link #build}.
+ * Kafka's protocol on one connection to a broker: the login, the versions, and one request at a time. One thread at a
+ * time. After an exception the connection must be closed, unless the exception came from {@link #build}.
  */
 final class BrokerConnection implements AutoCloseable {
-    /** The default of {@code sasl.server.max.receive.size}; far more than the versions take, too. */
+    /**
+     * The limit on responses during the handshake. This is the default of {@code sasl.server.max.receive.size}, and
+     * ample for ApiVersions.
+     */
     private static final int MAX_HANDSHAKE_BYTES = 512 * 1024;
 
-    /** A leader sends a batch whole, however large its topic allows it to be. Kafka's clients have no limit at all. */
+    /**
+     * Responses are practically unlimited. A leader sends a batch whole, however large its topic allows it to be.
+     * Kafka's clients have no limit at all.
+     */
     private static final int MAX_RESPONSE_BYTES = Integer.MAX_VALUE - MAX_HANDSHAKE_BYTES;
 
-    /** Correlation ids start again here, below those that Kafka's SASL client reserves. */
+    /** Correlation ids wrap around at this value, which is below the ids that Kafka's SASL client reserves. */
     private static final int CORRELATION_IDS = 1 << 30;
 
     private final String clientId;
@@ -47,7 +53,7 @@ final class BrokerConnection implements AutoCloseable {
     }
 
     /**
-     * Makes it ready for requests.
+     * Performs the TLS handshake and the login, if configured, and queries the broker's API versions.
      *
      * @throws javax.net.ssl.SSLException if a certificate is rejected
      * @throws org.apache.kafka.common.errors.AuthenticationException if the login is refused
@@ -94,7 +100,7 @@ final class BrokerConnection implements AutoCloseable {
         }
     }
 
-    /** False if the broker has closed it since the last response. It costs a system call. */
+    /** Returns false if the broker has closed the connection since the last response. The check costs a system call. */
     boolean isOpen() {
         return socket.isQuiet();
     }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class ControllerChannel implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerChannel.class);
 
-    /** Far more than the few requests that a broker sends its controller at a time. */
+    /** The limit of the queue, far above the few requests that a broker sends its controller at a time. */
     private static final int MAX_QUEUED = 1_000;
 
     private static final ExponentialBackoff RETRY_BACKOFF = new ExponentialBackoff(5, 2, 100, 0);
@@ -58,9 +58,9 @@ public final class ControllerChannel implements AutoCloseable {
             new PendingRequest(new ApiVersionsRequest.Builder(), 0, new CompletableFuture<>());
 
     /**
-     * @param name of the channel, in thread names and in the controller's logs
+     * @param name the channel's name, in thread names and in the controller's logs
      * @param controller the controller's current address; called before each attempt, so it must be quick
-     * @param timeoutMs for one attempt (controller.socket.timeout.ms)
+     * @param timeoutMs the timeout of one attempt (controller.socket.timeout.ms)
      */
     public ControllerChannel(
             String name, OutgoingSecurity security, Supplier<Optional<Node>> controller, int timeoutMs, Time time) {
@@ -95,7 +95,10 @@ public final class ControllerChannel implements AutoCloseable {
         return result;
     }
 
-    /** The controller may have changed: a request that waits for the former one tries the new one. */
+    /**
+     * Signals that the controller may have changed. A request that waits for the old controller is then sent to the new
+     * controller.
+     */
     public void controllerChanged() {
         wakeUp.signal();
         sender.wakeup();
@@ -113,7 +116,10 @@ public final class ControllerChannel implements AutoCloseable {
         }
     }
 
-    /** Survives any failure of a request: without this thread no ISR would ever change again. */
+    /**
+     * Serves the next request and catches every failure, because without this thread the broker could never change an
+     * ISR again.
+     */
     private void serveNext() {
         CompletableFuture<ClientResponse> result = END.result;
         try {

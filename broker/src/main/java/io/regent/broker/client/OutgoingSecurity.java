@@ -14,8 +14,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 
 /**
- * How this node connects to brokers: a listener, its security protocol, and the stores and the login for it. A node has one for
- * the inter-broker listener and one for the control plane's, if any, which all its connections share. Any thread.
+ * How this node connects to brokers: a listener, its security protocol, and the stores and the login for it. A node has
+ * one instance for the inter-broker listener and another for the control plane listener, if any. All its connections
+ * share them. Any thread.
  */
 public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable {
     private final ListenerName listener;
@@ -76,7 +77,10 @@ public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable
                 listener, protocol, tls, logins, principal(config, listener, logins.flatMap(SaslClients::user)));
     }
 
-    /** Assumes that the brokers build principals as this node does. A builder of the operator's may make anything of the user. */
+    /**
+     * Derives this node's principal, assuming that the brokers build principals as this node does. With a custom
+     * builder, the principal is unknown.
+     */
     private static Optional<String> principal(BrokerConfig config, ListenerName listener, Optional<String> user) {
         Object builder = ListenerValues.of(config, listener).get(BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG);
         return user.filter(name -> builder == null || builder.equals(DefaultKafkaPrincipalBuilder.class))

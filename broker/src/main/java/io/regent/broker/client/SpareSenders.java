@@ -19,18 +19,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Senders that are logged in to other brokers before anybody needs them. After a failover a follower needs a new connection to the
- * new leader, also if it has one, since it abandons its waiting fetch. The first write with acks=all waits for that connection.
+ * Senders that are logged in to other brokers before anybody needs them. After a failover a follower needs a new
+ * connection to the new leader, even if it is connected already, since it abandons its waiting fetch. The first write
+ * with acks=all waits for that connection.
  *
- * <p>One thread of its own keeps the senders connected. Any thread may take one, and then owns it.
+ * <p>One thread of its own keeps the senders connected. Any thread may take a sender, and then owns it.
  */
 public final class SpareSenders implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SpareSenders.class);
 
-    /** Also the least time between taking a sender and replacing it, so that the handshake does not slow the failover down. */
+    /**
+     * The interval between maintenance rounds. A taken sender is replaced no sooner than this, so that the handshake
+     * does not slow the failover.
+     */
     private static final long ROUND_MS = 500;
 
-    /** A request this often keeps a connection open, and renews its login. */
+    /** The interval of the requests that keep a spare connection open and renew its login. */
     private static final long KEEP_ALIVE_MS = 10_000;
 
     /** The longest time for which a broker that hangs holds up the others. */
@@ -48,7 +52,7 @@ public final class SpareSenders implements AutoCloseable {
     private final Thread thread;
     private final WakeUp wakeUp = new WakeUp();
 
-    /** The least recently used first. */
+    /** The spare senders for each broker, least recently used first. */
     private final Map<Node, Queue<Spare>> spares = new ConcurrentHashMap<>();
 
     private final Map<Node, Failures> failures = new HashMap<>();
@@ -56,7 +60,7 @@ public final class SpareSenders implements AutoCloseable {
     private volatile long takenMs = nowMs() - ROUND_MS;
     private volatile boolean closed;
 
-    /** @param brokers those to keep senders for; called in every round */
+    /** @param brokers the brokers to keep senders for; called in every round */
     public SpareSenders(int perBroker, Supplier<Collection<Node>> brokers, Supplier<BlockingSender> senders) {
         this.perBroker = perBroker;
         this.brokers = brokers;
@@ -70,13 +74,16 @@ public final class SpareSenders implements AutoCloseable {
         thread.start();
     }
 
-    /** A sender to use from now on: a spare one if the given one would have to connect. The given one is then closed. */
+    /**
+     * If {@code current} is not connected and a spare sender exists, closes {@code current} and returns the spare.
+     * Otherwise returns {@code current}.
+     */
     public BlockingSender replaceIfDisconnected(BlockingSender current, Node broker) {
         Queue<Spare> ready = spares.get(broker);
         if (ready == null || current.isConnected(broker)) {
             return current;
         }
-        // If the broker has closed its connection meanwhile, it connects again like any sender.
+        // If the broker has closed the spare's connection meanwhile, the spare reconnects like any other sender.
         Spare spare = ready.poll();
         if (spare == null) {
             return current;
@@ -126,7 +133,10 @@ public final class SpareSenders implements AutoCloseable {
         }
     }
 
-    /** Adds one sender, or uses the one that has been idle longest. */
+    /**
+     * Adds a sender if there are too few. Otherwise sends a keep-alive request, if due, on the sender that has been
+     * idle longest.
+     */
     private void tend(Node broker, Queue<Spare> ready) {
         Spare oldest = ready.peek();
         if (ready.size() < perBroker) {
@@ -139,7 +149,7 @@ public final class SpareSenders implements AutoCloseable {
     private void use(Node broker, BlockingSender sender, Queue<Spare> ready) {
         long deadlineMs = nowMs() + RESPONSE_TIMEOUT_MS;
         try {
-            // Nobody wakes this sender, so it looks once a round whether to stop.
+            // Nobody wakes this sender, so it checks once per round whether to stop.
             sender.send(
                     broker,
                     new ApiVersionsRequest.Builder(),

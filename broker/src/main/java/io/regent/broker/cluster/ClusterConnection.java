@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * A node's live connection to its cluster in ZooKeeper. Thread-safe.
  *
  * @param connection the session itself, whatever cluster ZooKeeper holds
- * @param session the session for as long as ZooKeeper holds this cluster; all parts of the node use this one
+ * @param session a view of the session that works only while ZooKeeper holds this cluster; all parts of the node use
+ *     this view
  */
 public record ClusterConnection(
         ZooKeeperSession connection, ZkSession session, ClusterZnodes znodes, String clusterId) {

@@ -17,7 +17,7 @@ import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
  *
  * @param topics the names of all topics; empty on a controller-only node
  * @param topicConfigs the overrides of each topic
- * @param brokerConfigs dynamic configuration by broker id, and that for all brokers
+ * @param brokerConfigs dynamic configuration by broker id, including the defaults for all brokers
  * @param userConfigs the credentials and quotas of users, by sanitized name
  * @param groupConfigs the overrides of groups, by the names of their znodes
  * @param groupPartitions how many partitions {@code __consumer_offsets} has, or will have

@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutionException;
 public final class StartupCalls {
     private StartupCalls() {}
 
-    /** Needs no timeout, as each call has its own. A failure becomes a {@link StartupException}. */
+    /** Waits for a call, which enforces its own timeout. A failure becomes a {@link StartupException}. */
     public static <T> T await(CompletableFuture<T> call) {
         try {
             return call.get();

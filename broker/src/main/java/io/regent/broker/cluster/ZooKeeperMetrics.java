@@ -23,7 +23,7 @@ final class ZooKeeperMetrics implements ZkSession.Listener, AutoCloseable {
     private final Meter expires = events.newMeter(EXPIRES, "expires", TimeUnit.SECONDS);
     private final ZooKeeperSession session;
 
-    /** @param session has been connected once */
+    /** @param session a session that has already connected once */
     ZooKeeperMetrics(ZooKeeperSession session) {
         this.session = session;
         connects.mark();

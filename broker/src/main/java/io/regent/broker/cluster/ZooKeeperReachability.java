@@ -19,8 +19,8 @@ public final class ZooKeeperReachability implements ZkSession.Listener, AutoClos
     private volatile OptionalLong lostMs = OptionalLong.empty();
 
     /**
-     * @param stalledSinceMs when an overdue read began, if there is one. It reveals a server that hangs well before the client drops
-     *     the connection, which takes two thirds of the session timeout
+     * @param stalledSinceMs when an overdue read began, if there is one. Such a read reveals a hung server well before
+     *     the client drops the connection, which takes two thirds of the session timeout
      */
     public ZooKeeperReachability(ZkSession session, Supplier<OptionalLong> stalledSinceMs) {
         this.session = session;
@@ -34,7 +34,7 @@ public final class ZooKeeperReachability implements ZkSession.Listener, AutoClos
         });
     }
 
-    /** In milliseconds since 1970; empty while ZooKeeper is reachable. */
+    /** When ZooKeeper became unreachable, in milliseconds since 1970; empty while it is reachable. */
     public OptionalLong unreachableSinceMs() {
         OptionalLong lost = lostMs;
         return lost.isPresent() ? lost : stalledSinceMs.get();

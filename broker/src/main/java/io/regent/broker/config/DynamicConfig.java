@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configuration of a running broker: validates changes, applies stored ones over server.properties, and notifies listeners.
+ * The configuration of a running broker: validates changes, applies stored changes over server.properties, and notifies
+ * listeners.
  *
  * <p>Thread-safe, but {@link #update} must be called by one thread at a time. It does not read stored changes itself.
  */
@@ -37,9 +38,9 @@ public final class DynamicConfig {
         default void validate(AbstractConfig next) {}
 
         /**
-         * Reads again the files that have changed, where {@code next} names the same ones as before.
+         * Reloads the files whose content has changed while {@code next} keeps their paths.
          *
-         * @throws ConfigException if one is refused
+         * @throws ConfigException if a file is refused
          */
         default void reloadFiles(AbstractConfig next) {}
     }
@@ -89,7 +90,10 @@ public final class DynamicConfig {
         }
     }
 
-    /** Adds a plug-in that was configured with the present values. It checks and gets the changes of the keys that it names. */
+    /**
+     * Adds a plug-in that was configured with the present values. The plug-in validates and receives changes to the
+     * keys that it declares.
+     */
     public void addPlugin(Reconfigurable plugin) {
         plugins.add(plugin);
     }
@@ -114,9 +118,10 @@ public final class DynamicConfig {
     }
 
     /**
-     * Lets the listeners and plug-ins validate values that have passed {@link #check}. Takes as long as they take.
+     * Lets the listeners and plug-ins validate values that have passed {@link #check}. There is no timeout.
      *
-     * @throws InvalidRequestException if one refuses, or if a new key is undefined and no plug-in could read it
+     * @throws InvalidRequestException if a listener or plug-in refuses, or if a new key is undefined and no plug-in
+     *     could read it
      */
     public void checkWithPlugins(Map<String, String> stored, Map<String, String> proposed, boolean perBroker) {
         AbstractConfig next = proposal(proposed, perBroker);
@@ -135,9 +140,10 @@ public final class DynamicConfig {
     }
 
     /**
-     * Reloads key stores and trust stores whose files have changed, as Kafka does at each request that alters this broker.
+     * Reloads key stores and trust stores whose files have changed, as Kafka does at each request that alters this
+     * broker.
      *
-     * @throws ConfigException if one is refused; the previous one stays in force
+     * @throws ConfigException if a store is refused; the previous store stays in force
      */
     public void reloadFiles(Map<String, String> proposedForBroker) {
         AbstractConfig next = proposal(proposedForBroker, true);
@@ -252,7 +258,10 @@ public final class DynamicConfig {
         return usable;
     }
 
-    /** Of keys that set the same thing in several units, only the one with precedence is dynamic. */
+    /**
+     * Applies the dynamic values over the static values. Synonyms in other units cannot interfere, because only the
+     * synonym with the highest precedence is dynamic.
+     */
     private AbstractConfig effective(
             AbstractConfig fixed, Map<String, String> ofCluster, Map<String, String> ofBroker) {
         Map<String, String> over = new HashMap<>(ofCluster);

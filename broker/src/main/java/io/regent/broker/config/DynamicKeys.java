@@ -66,14 +66,17 @@ public final class DynamicKeys {
             .flatMap(keys -> keys)
             .collect(Collectors.toUnmodifiableSet());
 
-    /** These can be changed only for a single broker. */
+    /** These keys can be changed only for a single broker. */
     private static final Set<String> LISTENERS = Set.of(
             SocketServerConfigs.LISTENERS_CONFIG,
             SocketServerConfigs.ADVERTISED_LISTENERS_CONFIG,
             SocketServerConfigs.LISTENER_SECURITY_PROTOCOL_MAP_CONFIG,
             BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG);
 
-    /** Stored without effect, as by a Kafka broker without tiered storage. Other brokers of the cluster may need them. */
+    /**
+     * These keys are stored without effect, as by a Kafka broker without tiered storage. Other brokers of the cluster
+     * may need them.
+     */
     private static final Set<String> TIERED_STORAGE = Set.of(
             RemoteLogManagerConfig.LOG_LOCAL_RETENTION_MS_PROP,
             RemoteLogManagerConfig.LOG_LOCAL_RETENTION_BYTES_PROP,
@@ -82,18 +85,21 @@ public final class DynamicKeys {
             RemoteLogManagerConfig.REMOTE_LOG_MANAGER_COPY_MAX_BYTES_PER_SECOND_PROP,
             RemoteLogManagerConfig.REMOTE_LOG_MANAGER_FETCH_MAX_BYTES_PER_SECOND_PROP);
 
-    /** These can be changed only for a single broker. Except for stores, they apply to listeners that are opened afterwards. */
+    /**
+     * These keys can be changed only for a single broker. Except for stores, they apply to listeners that are opened
+     * afterwards.
+     */
     private static final Pattern SECURITY = Pattern.compile("ssl\\.(?!allow\\.|principal\\.).*"
             + "|sasl\\.(kerberos\\..*|login\\.refresh\\..*|jaas\\.config|enabled\\.mechanisms|mechanism\\.inter\\..*)");
 
     private final Map<String, ConfigDef.ConfigKey> definitions;
 
-    /** @param definitions of all keys that server.properties may have */
+    /** @param definitions the definitions of all keys that server.properties may have */
     public DynamicKeys(Map<String, ConfigDef.ConfigKey> definitions) {
         this.definitions = definitions;
     }
 
-    /** The keys of server.properties that are not internal, or no longer in Kafka 4. */
+    /** The keys of server.properties that are public in Kafka 3.9, or have become public in Kafka 4. */
     public Stream<ConfigDef.ConfigKey> shown() {
         return definitions.values().stream()
                 .filter(key -> !key.internalConfig || GroupKeys.NEWER_DEFAULTS.containsKey(key.name));
@@ -114,12 +120,15 @@ public final class DynamicKeys {
         return ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.values().stream().filter(key -> !fixed.contains(key));
     }
 
-    /** Whether DescribeConfigs calls the key changeable. As in Kafka, it does not for throttles and keys of one listener. */
+    /**
+     * Whether DescribeConfigs reports the key as changeable. As in Kafka, this is false for throttles and
+     * listener-specific keys.
+     */
     public boolean isDynamic(String key) {
         return isFixed(key) && (APPLIED.contains(key) || TIERED_STORAGE.contains(key) || isOfListeners(key));
     }
 
-    /** Whether it is a dynamic key that says which listeners there are, or how all of them are secured. */
+    /** Whether the key is dynamic and defines which listeners exist or how all of them are secured. */
     public static boolean isOfListeners(String key) {
         return LISTENERS.contains(key) || SECURITY.matcher(key).matches();
     }
@@ -156,7 +165,10 @@ public final class DynamicKeys {
                 .map(own -> key + " cannot be changed at run time, since it cannot be set for a single listener");
     }
 
-    /** Whether the value must not be shown or logged: that of a password, or of a key that could be one. */
+    /**
+     * Whether the value must not be shown or logged. This holds for passwords, and for unknown keys, which could be
+     * passwords.
+     */
     public boolean isSensitive(String key) {
         return definition(key)
                 .map(known -> known.type == ConfigDef.Type.PASSWORD)
@@ -171,7 +183,8 @@ public final class DynamicKeys {
 
     /** @throws ConfigException if the value has the wrong type, is out of range, has a variable, or is a JAAS entry that is not allowed */
     public void checkValue(String key, String value) {
-        // A client could read by DescribeConfigs whatever the providers of server.properties can read.
+        // Variables are refused, or a client could use DescribeConfigs to read whatever the providers of
+        // server.properties can read.
         if (value.contains("${") && value.indexOf(':', value.indexOf("${")) >= 0) {
             throw new ConfigException(key + ": variables of config.providers are allowed only in server.properties");
         }
@@ -199,7 +212,7 @@ public final class DynamicKeys {
             return List.of(key, ListenerKey.baseOf(key));
         }
         if (key.equals(ServerLogConfigs.LOG_FLUSH_SCHEDULER_INTERVAL_MS_CONFIG)) {
-            // It is the default of log.flush.interval.ms, but also a setting of its own.
+            // This key is the default of log.flush.interval.ms, but also a setting of its own.
             return List.of(key);
         }
         for (List<ConfigSynonym> synonyms : ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS.values()) {

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** The keys of Apache Kafka's brokers that cannot matter on a Regent broker, each with the reason. Pure. */
 public final class KeysWithoutEffect {
-    /** @param keys one that ends with {@code *} stands for all that begin alike */
+    /** @param keys the key names; a trailing {@code *} matches all keys with that prefix */
     record Group(String reason, List<String> keys) {
         Group(String reason, String... keys) {
             this(reason, List.of(keys));
@@ -62,7 +62,7 @@ public final class KeysWithoutEffect {
 
     private KeysWithoutEffect() {}
 
-    /** Why the key has no effect; empty if it has one. */
+    /** Returns why the key has no effect, or empty if the key takes effect. */
     public static Optional<String> reason(String key) {
         String base = ListenerKey.baseOf(key);
         return GROUPS.stream()

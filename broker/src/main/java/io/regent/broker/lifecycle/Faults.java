@@ -5,7 +5,7 @@ public interface Faults {
     /** Blocks every thread that sends a request or a response, until {@link #resume}. */
     void hang();
 
-    /** Does nothing unless the broker hangs. */
+    /** Ends a hang. Does nothing if the broker is not hanging. */
     void resume();
 
     /** Ends a hang, and leaves connections, ZooKeeper and logs as a crash would. The parts must still be closed; they do no IO then. */

@@ -28,7 +28,7 @@ public final class ShutdownStack {
         return part;
     }
 
-    /** Has a part that is on the stack closed before all that were pushed so far. */
+    /** Moves a part to the top of the stack, so that it is closed before all other parts pushed so far. */
     public synchronized void moveToTop(AutoCloseable end) {
         Part part =
                 parts.stream().filter(each -> each.end.equals(end)).findFirst().orElseThrow();

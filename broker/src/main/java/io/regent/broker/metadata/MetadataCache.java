@@ -56,7 +56,7 @@ public final class MetadataCache {
         return current;
     }
 
-    /** The controller that sent the last update, if its controller epoch is above this one. */
+    /** The controller that sent the last update, if its controller epoch is above {@code epoch}. */
     public OptionalInt controllerAfter(int epoch) {
         return controllerEpoch > epoch ? current.controllerId() : OptionalInt.empty();
     }
@@ -91,7 +91,7 @@ public final class MetadataCache {
      * Waits until every given partition has a leader, as CreateTopics does before it responds.
      *
      * @param timeoutMs how long to wait at most; 0 or less checks once
-     * @return the partitions that still have none when the wait ends: empty when all have. It never fails.
+     * @return the partitions that still have no leader when the wait ends. The future never fails.
      */
     public CompletableFuture<Set<TopicPartition>> awaitLeaders(Collection<TopicPartition> partitions, long timeoutMs) {
         Set<TopicPartition> wanted = Set.copyOf(partitions);
@@ -110,7 +110,7 @@ public final class MetadataCache {
      * Waits until what the controller has announced fulfils a condition.
      *
      * @param timeoutMs how long to wait at most; 0 or less checks once
-     * @return the newest snapshot when the wait ends, whether or not it fulfils the condition. It never fails.
+     * @return the newest snapshot when the wait ends, whether or not it fulfils the condition. The future never fails.
      */
     public CompletableFuture<MetadataSnapshot> await(Predicate<MetadataSnapshot> condition, long timeoutMs) {
         Wait wait = new Wait(condition, new CompletableFuture<>());
@@ -127,7 +127,10 @@ public final class MetadataCache {
                 });
     }
 
-    /** Bounded by the requests in flight, each of which has its own timeout. */
+    /**
+     * A caller that waits for a condition. The number of waits is bounded by the requests in flight, each of which has
+     * a timeout.
+     */
     private record Wait(Predicate<MetadataSnapshot> condition, CompletableFuture<Void> done) {
         void check(MetadataSnapshot now) {
             if (condition.test(now)) {

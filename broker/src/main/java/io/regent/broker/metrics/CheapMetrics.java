@@ -24,7 +24,7 @@ public final class CheapMetrics implements AutoCloseable {
     private final MetricsRegistry registry = KafkaYammerMetrics.defaultRegistry();
     private final KafkaMetricsGroup names;
 
-    /** The metrics in use; those that another broker of this JVM registered get their ticks from that one. */
+    /** The metrics in use. A metric registered by another broker in this JVM is ticked by that broker. */
     private final Map<MetricName, Used> used = new ConcurrentHashMap<>();
 
     private final Future<?> ticks;
@@ -38,7 +38,10 @@ public final class CheapMetrics implements AutoCloseable {
                 .scheduleAtFixedRate(this::tick, TICK_SECONDS, TICK_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Creates the meter with the first call. Callers keep it: finding it builds its name. */
+    /**
+     * Returns a meter, creating it on the first call. Callers should keep the meter, because every lookup builds its
+     * name.
+     */
     public Meter meter(String name, String eventType, Map<String, String> tags) {
         return (Meter) used.computeIfAbsent(names.metricName(name, tags), key -> {
                     CountingMeter created = new CountingMeter(eventType, System.nanoTime());
@@ -48,7 +51,7 @@ public final class CheapMetrics implements AutoCloseable {
                 .metric();
     }
 
-    /** As {@link #meter}. */
+    /** Returns a histogram, creating it on the first call. Callers should keep the histogram. */
     public Histogram histogram(String name, Map<String, String> tags) {
         return (Histogram) used.computeIfAbsent(names.metricName(name, tags), key -> {
                     RecentHistogram created = new RecentHistogram();
@@ -79,7 +82,7 @@ public final class CheapMetrics implements AutoCloseable {
         }
     }
 
-    /** Removes all its beans. */
+    /** Stops the periodic task and removes the beans of all metrics in use. */
     @Override
     public void close() {
         ticks.cancel(false);

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits the new connections of one listener, in the order of their arrival. While one has to wait, no further one is accepted:
- * they stay in the kernel's queue, where they cost the broker nothing.
+ * Admits the new connections of one listener, in the order of their arrival. While a connection has to wait, no more
+ * are accepted. Later connections stay in the kernel's queue, where they cost the broker nothing.
  *
  * <p>Confined to the event loop of the listening socket.
  */
@@ -33,7 +33,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     /** How long a connection beyond max.connections.per.ip stays open, so that a client without a back-off does not spin. */
     private static final int HOLD_REFUSED_MS = 100;
 
-    /** Each held connection takes a file descriptor. Further ones are closed at once. */
+    /** The limit on held connections, each of which takes a file descriptor. Further connections are closed at once. */
     private static final int MAX_HELD = 1_000;
 
     private final ListenerName listener;
@@ -41,7 +41,10 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     private final ConnectionQuotas quotas;
     private final TrafficLimits limits;
     private final Consumer<SocketChannel> open;
-    /** At most what Netty accepts in one go. The first one waits for the rate limit or for a free slot. */
+    /**
+     * Connections that await admission, at most one batch of Netty's accepts. The first waits for the rate limit or for
+     * a free slot.
+     */
     private final Deque<SocketChannel> waiting = new ArrayDeque<>();
     /** Connections over a limit of their address, until they are closed. */
     private final Set<SocketChannel> held = new HashSet<>();
@@ -89,7 +92,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** If it were closed at once, the client would only reconnect sooner. */
+    /** Closes a refused connection after a delay. Closing it at once would only make the client reconnect sooner. */
     private void hold(SocketChannel channel, int holdMs) {
         if (held.size() >= MAX_HELD) {
             close(channel);

@@ -39,23 +39,65 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client connection: reads requests, hands them to the dispatcher in order, and writes the responses in that order.
+ * One client connection. It decodes requests, passes them to a dispatcher, and writes the responses in request order.
  *
- * <p>All state is confined to the channel's event loop; {@link #onEventLoop}, {@link #handlerReturned}, {@link #resume}
- * and {@link #drop} may be called from any thread. Reading stops while too many requests are in flight, and serializing
- * responses stops while the peer does not read, so no client can make the broker buffer without bound.
+ * <p>The connection is in one of these states:
  *
- * <p>The end of the input does not close the connection. The requests that arrived before it are handled first, and their
- * responses written. As in Kafka, only a response that cannot be written ends that early.
+ * <ul>
+ *   <li><b>Logging in</b> (the {@link Login} is not complete). Received bytes go to the login. A successful login leads
+ *       to Serving, and a failed login closes the channel. A PLAINTEXT connection without plug-ins starts in Serving.
+ *   <li><b>Serving</b>. Each complete frame becomes an {@link Exchange}, which is queued, dispatched, completed and
+ *       written. A SASL re-authentication leads back to Logging in, but only after all earlier responses are written.
+ *   <li><b>Draining</b> ({@link #inputEnded}). The socket is no longer read. If the peer ended its output, all complete
+ *       requests that it sent are still served. If a request was invalid or its handler asked for a disconnect
+ *       ({@link #refused}), only the earlier requests are served. Closing follows when their responses are written.
+ *   <li><b>Closing</b> ({@link #closing}). This state is final. Buffers and queued exchanges are released, and nothing
+ *       more is decoded or dispatched. Requests that were already dispatched may still run, but their responses are
+ *       dropped.
+ * </ul>
+ *
+ * <p>Any state leads directly to Closing after the idle timeout, a failed write, a TLS or unexpected error, a reset by
+ * another broker, or {@link #drop}. Only the end of Draining and a response that cannot be serialized wait for written
+ * responses to be flushed. After {@code drop}, a client's channel without pending requests stays open for
+ * {@link #HOLD_DROPPED_MS}.
+ *
+ * <p>Back pressure pauses the connection without changing its state:
+ *
+ * <ul>
+ *   <li>A {@linkplain #throttle throttle} stops reading, decoding and dispatching until all throttles have expired.
+ *   <li>A full dispatcher parks the connection, which dispatches nothing and begins no new request until
+ *       {@link #resume}.
+ *   <li>Decoding waits while the {@link ExchangeQueue} accepts no request, or while the request waits for
+ *       {@link RequestMemory}.
+ *   <li>The socket is not read while undecoded bytes remain or a login step runs.
+ *   <li>Responses are not serialized while the channel is unwritable.
+ * </ul>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>Handlers are called one at a time, in request order. A request is dispatched only when all earlier requests are
+ *       completed, except that a Produce may follow Produce requests whose handlers have returned.
+ *   <li>Only the response at the head of the queue is written.
+ *   <li>Input is bounded by the queue's limits, one incomplete frame and the rest of one read, whatever the peer does.
+ *   <li>The state is confined to the event loop. Other threads use only the volatile fields, or enter through
+ *       {@link #onEventLoop}, {@link #handlerReturned}, {@link #resume} and {@link #drop}.
+ * </ul>
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A write that fails closes the channel, which channelInactive sees.
 final class Connection extends ChannelInboundHandlerAdapter implements SlowTransfers.Holder, Login.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-    /** A read costs the same for one byte as for thousands, so the kernel collects those of a trickling frame this long. */
+    /**
+     * How long reading pauses when a frame trickles in. The kernel collects the bytes meanwhile, since a read costs the
+     * same for one byte as for thousands.
+     */
     private static final int TRICKLE_PAUSE_MS = 250;
 
-    /** Without this delay, a client would resend a dropped request at once. It is a third of the clients' request timeout. */
+    /**
+     * How long a dropped connection stays open, so that the client does not resend its request at once. This is a third
+     * of the clients' request timeout.
+     */
     private static final int HOLD_DROPPED_MS = 10_000;
 
     private final long openedNs = System.nanoTime();
@@ -78,11 +120,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private ByteBuf unread;
     /** What {@link ReadAhead} has counted for {@link #unread}. */
     private int readAheadBytes;
-    /** The memory that the request being decoded will take; null between requests. */
+    /** The memory pool that the request being decoded is charged to; null between requests. */
     private RequestMemory memory;
 
     private boolean inputEnded;
-    /** Whether a request was refused. Earlier requests still get their responses, and all later bytes are discarded. */
+    /** Whether a request was refused, so that all later bytes are discarded. */
     private boolean refused;
 
     private boolean parked;
@@ -126,7 +168,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         this.assembler = new FrameAssembler(maxFrameBytes);
     }
 
-    /** Adds this to the pipeline, behind what the listener's protocol needs. */
+    /** Adds this connection to the pipeline, after the handlers that the listener's security protocol needs. */
     void serve(SocketChannel channel, ListenerSecurity security) {
         channel.pipeline().addLast(idleTimeout);
         login = security.begin(channel, decoder.connectionId(), this);
@@ -220,7 +262,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         closeIfDone();
     }
 
-    /** It is not enough to stop reading, since TLS still passes on the records that it has received. */
+    /**
+     * Discards all further input. It is not enough to stop reading, since TLS still passes on the records that it has
+     * received.
+     */
     private void refuseInput() {
         refused = true;
         inputEnded = true;
@@ -228,7 +273,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         discardIncompleteRequest();
     }
 
-    /** Decodes up to the end of a request; false if the limits allow none now. */
+    /** Decodes up to the end of one request. Returns false if the limits allow no further request now. */
     private boolean decodeSome() {
         if (!canTakeRequest()) {
             return false;
@@ -256,7 +301,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         return hasMemory();
     }
 
-    /** False while the memory for the request being decoded is full; {@link #decodeUnread} runs when it has its turn. */
+    /**
+     * Returns false while the current request must wait for memory. {@link #decodeUnread} runs again when this
+     * connection gets its turn.
+     */
     private boolean hasMemory() {
         int bytes = assembler.announcedBytes();
         return memory == null
@@ -291,11 +339,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         }
         exchanges.add(new Exchange(this, dispatchers.of(traffic), memory, request, frame.retain(), body));
         memory.hold(frameBytes);
-        // The request may have been read long ago, and may get no response.
+        // Restart the idle timer, because the request may have been read long ago and may get no response.
         idleTimeout.resetReadTimeout();
     }
 
-    /** An unfinished frame is assumed to have the client id of the previous one. */
+    /** An unfinished frame is assumed to have the client id of the previous request. */
     private void classify(ApiKeys key, int frameBytes) {
         traffic = TrafficClass.of(
                 key, TrafficClass.isFromBroker(decoder.isPrivileged(), key, clientId), frameBytes, sentAhead);
@@ -371,12 +419,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         return loop;
     }
 
-    /** Whether its last request was handled in a moment, and did not wait for a disk. Any thread may call it. */
+    /**
+     * Whether this connection's last request was handled quickly, and did not wait for a disk. Any thread may call it.
+     */
     boolean wasQuick() {
         return wasQuick;
     }
 
-    /** Any thread may call it. */
+    /** Records whether the last request was handled quickly. Any thread may call this. */
     void handled(boolean quickly) {
         if (wasQuick != quickly) {
             wasQuick = quickly;
@@ -410,7 +460,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         return traffic == TrafficClass.BROKERS;
     }
 
-    /** Any thread may call it. */
+    /** When bytes last arrived, on {@link System#nanoTime()}. Any thread may call this. */
     long lastReadNs() {
         return lastReadNs;
     }
@@ -441,7 +491,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         });
     }
 
-    /** On the event loop only. */
+    /** Marks a request as completed and writes the responses that are ready. Must be called on the event loop. */
     void completed(Exchange exchange) {
         exchange.markCompleted();
         if (!closing) {
@@ -505,12 +555,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private void flush() {
         flushPending = false;
         context.flush();
-        // After the flush: the peer need not wait for the metrics.
+        // Update the metrics after the flush, so that the peer does not wait for them.
         unflushed.forEach(metrics::sent);
         unflushed.clear();
     }
 
-    /** True when the response has been written as a whole. */
+    /** Writes the next chunk of a response. Returns true once the whole response is written. */
     private boolean writeChunkOf(Exchange head) throws IOException {
         if (responseWriter == null) {
             head.sendingStarted();
@@ -526,7 +576,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        // Netty reports from within its own write loop; ours must not run inside it.
+        // Defer the writing, because Netty fires this event from within its own write loop.
         if (ctx.channel().isWritable()) {
             laterOnEventLoop(() -> {
                 if (!closing) {
@@ -596,7 +646,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         laterOnEventLoop(() -> {
             if (!closing) {
                 LOG.warn("Closing connection {}: {}", decoder.connectionId(), reason);
-                // Only closing the channel frees the queued responses.
+                // A connection with pending requests is closed at once, because only closing the channel frees its
+                // queued responses.
                 int holdMs = exchanges.isEmpty() && !isOfBroker() ? HOLD_DROPPED_MS : 0;
                 releaseBuffers();
                 context.channel().config().setAutoRead(false);
@@ -639,7 +690,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         }
     }
 
-    /** Only when no further request will be decoded. */
+    /** Frees a partly received request. No further request may be decoded afterwards. */
     private void discardIncompleteRequest() {
         assembler.discard();
         memory = null;
@@ -664,7 +715,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         }
     }
 
-    /** False if the event loop has ended. */
+    /** Queues a task on the event loop. Returns false if the loop has ended. */
     boolean laterOnEventLoop(Runnable task) {
         try {
             context.executor().execute(() -> run(task));

@@ -51,7 +51,7 @@ final class RequestDecoder {
         this.mayBeBroker = mayBeBroker;
     }
 
-    /** Sets whose the following requests are. No header is decoded meanwhile. */
+    /** Sets the principal of the following requests. No header is decoded during this call. */
     void loggedIn(KafkaPrincipal user, ClientInformation software) {
         principal = user;
         if (client.equals(ClientInformation.EMPTY)) {
@@ -76,7 +76,7 @@ final class RequestDecoder {
     /**
      * Parses the header, on the event loop. The body stays in the frame.
      *
-     * @throws InvalidRequestException when it is not the header of a request that the broker knows
+     * @throws InvalidRequestException when the frame lacks the header of a request that the broker knows
      */
     RequestContext header(ByteBuffer frame) {
         try {

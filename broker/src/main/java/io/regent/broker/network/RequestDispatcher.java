@@ -22,13 +22,16 @@ import org.apache.kafka.common.protocol.ApiKeys;
  */
 final class RequestDispatcher {
 
-    /** Larger batches take about a millisecond, for which the other connections of a loop should not wait. */
+    /**
+     * The largest Produce that may run on the event loop's thread. Larger requests would delay the loop's other
+     * connections by a millisecond or more.
+     */
     private static final int MAX_QUICK_PRODUCE_BYTES = 256 * 1024;
 
-    /** About 500 partitions. */
+    /** The size limit for other quick requests, which is enough for about 500 partitions. */
     private static final int MAX_QUICK_BYTES = 16 * 1024;
 
-    /** After a request that took longer, its connection's next one goes to a handler thread. */
+    /** If a request takes longer than this, the connection's next request goes to a handler thread. */
     private static final long MAX_QUICK_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final TrafficClass traffic;
@@ -51,7 +54,10 @@ final class RequestDispatcher {
         threads.resize(ioThreads);
     }
 
-    /** False when the queue is full; the connection's {@code resume} is then called once there is room. On the connection's loop only. */
+    /**
+     * Submits a request. Returns false when the queue is full; the connection's {@code resume} is then called once
+     * there is room. On the connection's loop only.
+     */
     boolean submit(Exchange exchange) {
         if (isQuick(exchange)) {
             exchange.connection().loop().add(new Handling(exchange));
@@ -209,7 +215,7 @@ final class RequestDispatcher {
         try {
             handler.handle(request);
         } catch (Throwable e) {
-            // Errors need a response too, or this connection would hang forever.
+            // Catch Errors too, because the connection would hang forever without a response.
             request.fail(e);
         }
     }

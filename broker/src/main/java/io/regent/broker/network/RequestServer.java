@@ -40,15 +40,18 @@ public final class RequestServer implements AutoCloseable {
     private static final long IDLE_INTERVAL_MS = 1_000;
     private static final int ALLOCATOR_PAGE_BYTES = 8192;
     /**
-     * Makes chunks of 4 MiB (page size times 2 to this power). Netty frees a chunk that becomes empty if a quarter of it was used, and
-     * the next one costs page faults. Memory that is never used is not resident.
+     * Makes chunks of 4 MiB (page size times 2 to this power). Netty frees a chunk that becomes empty if a quarter of
+     * it was used, and allocating the next chunk costs page faults. Memory that is never used is not resident.
      */
     private static final int ALLOCATOR_MAX_ORDER = 9;
 
     /** How many small buffers of each size a network thread keeps, so that it takes no lock for them. */
     private static final int CACHED_BUFFERS = 32;
 
-    /** A quarter, since a frame is copied when it is complete, and for a moment takes twice its size. */
+    /**
+     * Incomplete transfers may take only a quarter of the heap, since a frame is copied when it is complete, and for a
+     * moment takes twice its size.
+     */
     private static final int TRANSFERS_SHARE_OF_HEAP = 4;
 
     private final SocketTransport transport;
@@ -85,7 +88,10 @@ public final class RequestServer implements AutoCloseable {
         this.allocator = allocator(settings.numNetworkThreads());
     }
 
-    /** Without users or tokens, for all SCRAM mechanisms: a listener that is added later may enable any. */
+    /**
+     * Creates an empty credential store for all SCRAM mechanisms, because a listener that is added later may enable any
+     * of them.
+     */
     public static CredentialProvider newCredentials() {
         return new CredentialProvider(
                 ScramMechanism.mechanismNames(), new DelegationTokenCache(ScramMechanism.mechanismNames()));
@@ -98,7 +104,7 @@ public final class RequestServer implements AutoCloseable {
                 true, arenas, arenas, ALLOCATOR_PAGE_BYTES, ALLOCATOR_MAX_ORDER, CACHED_BUFFERS, 0, false);
     }
 
-    /** Sets the SCRAM users and delegation tokens that may log in; before {@link #bind}. */
+    /** Sets the SCRAM users and delegation tokens that may log in. Must be called before {@link #bind}. */
     public void authenticateWith(CredentialProvider users) {
         credentials = users;
     }
@@ -163,7 +169,7 @@ public final class RequestServer implements AutoCloseable {
         return found.address();
     }
 
-    /** Empty unless the listener is bound and has TLS. */
+    /** Returns the listener's TLS context, or empty if the listener is not bound or has no TLS. */
     public Optional<TlsContext> tls(ListenerName listener) {
         return Optional.ofNullable(bound.get(listener))
                 .flatMap(found -> found.security().tls());
@@ -187,12 +193,12 @@ public final class RequestServer implements AutoCloseable {
         });
     }
 
-    /** Sets the quotas; before {@link #serve}. */
+    /** Sets the quotas. Must be called before {@link #serve}. */
     public void limitTraffic(TrafficLimits newLimits) {
         limits = newLimits;
     }
 
-    /** Sets the authorizer, which has loaded its ACLs; before {@link #serve}. */
+    /** Sets the authorizer, which has loaded its ACLs. Must be called before {@link #serve}. */
     public void authorizeWith(Authorizer loaded) {
         authorizer = Optional.of(loaded);
     }
@@ -251,7 +257,8 @@ public final class RequestServer implements AutoCloseable {
         }
         List<Endpoint> wanted =
                 altered.listeners().stream().map(ListenerSettings::endpoint).toList();
-        // Before the settings change, since a listener's threads look it up there.
+        // Remove listeners before replacing the settings, because a listener's threads look up their listener in the
+        // settings.
         List.copyOf(bound.keySet()).stream()
                 .filter(name -> !wanted.contains(bound.get(name).endpoint()))
                 .forEach(this::remove);
@@ -296,7 +303,7 @@ public final class RequestServer implements AutoCloseable {
         return allocator.pinnedDirectMemory();
     }
 
-    /** Memory of the requests that are not handled yet, without incomplete ones. */
+    /** The memory held by complete requests that have not been handled yet. */
     long requestBytes() {
         return dispatchers.heldBytes();
     }
@@ -356,7 +363,9 @@ public final class RequestServer implements AutoCloseable {
                 new BrokerLogins(security, authorizer)::includes);
     }
 
-    /** Runs the task on every thread that serves connections. While it blocks, new connections wait in the kernel. */
+    /**
+     * Runs the task on every thread that serves connections. While the task blocks, new connections wait in the kernel.
+     */
     public void executeOnNetworkThreads(Runnable task) {
         bound.values().forEach(listener -> listener.threads().executeOnEach(task));
     }

@@ -35,9 +35,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The JMX reporter and those of {@code metric.reporters}: starts, reconfigures and closes them as the configuration changes.
+ * The JMX reporter and those of {@code metric.reporters}: starts, reconfigures and closes them as the configuration
+ * changes.
  *
- * <p>Thread-safe. One that fails to start is logged and left out. Those that run at the end are closed with the {@link Metrics}.
+ * <p>Thread-safe. A reporter that fails to start is logged and left out. The remaining reporters are closed with the
+ * {@link Metrics}.
  */
 public final class MetricReporters implements Reconfigurable {
     private static final Logger LOG = LoggerFactory.getLogger(MetricReporters.class);

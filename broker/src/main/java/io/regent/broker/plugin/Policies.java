@@ -17,14 +17,14 @@ import org.apache.kafka.server.policy.CreateTopicPolicy;
 /**
  * The operator's rules for new topics (KIP-108) and for changes of configuration (KIP-133).
  *
- * <p>Thread-safe. They run on {@link #executor}: a policy may block, or send requests to this very broker.
+ * <p>Thread-safe. The policies run on {@link #executor}: a policy may block, or send requests to this very broker.
  */
 public final class Policies implements AutoCloseable {
     private final Optional<CreateTopicPolicy> ofTopics;
     private final Optional<AlterConfigPolicy> ofConfigs;
     private final boolean showsResults;
 
-    /** Its queue is bounded by the requests in flight. The thread starts with the first task. */
+    /** The executor's queue is bounded by the requests in flight. The thread starts with the first task. */
     private final ExecutorService executor = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("policies").factory());
 
@@ -50,7 +50,7 @@ public final class Policies implements AutoCloseable {
     }
 
     /**
-     * Throws what the policy for configurations throws, if there is one.
+     * Validates a change with the AlterConfigPolicy, if configured, and propagates its exception.
      *
      * @param requested the keys and values of the request; the value of a deletion may be null
      * @param after all overrides of the resource after the change

@@ -37,7 +37,9 @@ import org.apache.kafka.server.quota.ClientQuotaCallback;
 public final class ClientQuotas implements TrafficLimits {
     private static final double PERCENT_PER_NANO = 100.0 / 1_000_000_000;
 
-    /** The first versions whose clients know THROTTLING_QUOTA_EXCEEDED. Older ones are served, and pause afterwards. */
+    /**
+     * The first versions whose clients know THROTTLING_QUOTA_EXCEEDED. Older clients are served, and pause afterwards.
+     */
     private static final Map<ApiKeys, Integer> FIRST_WITH_REFUSAL =
             Map.of(ApiKeys.CREATE_TOPICS, 6, ApiKeys.CREATE_PARTITIONS, 3, ApiKeys.DELETE_TOPICS, 5);
 
@@ -130,7 +132,10 @@ public final class ClientQuotas implements TrafficLimits {
         return throttleForTimeMs(served);
     }
 
-    /** At most one window: a member that is throttled beyond its session timeout rejoins its group with yet more requests. */
+    /**
+     * The throttle time is capped at one window, because a member that is throttled beyond its session timeout rejoins
+     * its group with yet more requests.
+     */
     private int throttleForTimeMs(ServedRequest served) {
         double percent = served.handledNanos() * PERCENT_PER_NANO;
         return limit(QuotaKind.REQUEST, served.request())
@@ -168,8 +173,8 @@ public final class ClientQuotas implements TrafficLimits {
     }
 
     /**
-     * Topics that are created on first use count, but do not delay the request that names them. Those of a streams group can also be refused,
-     * since its next heartbeat asks again.
+     * Topics that are created on first use count, but do not delay the request that names them. The topics of a streams
+     * group can also be refused, since its next heartbeat asks again.
      */
     private Verdict admitMutation(Limit limit, RequestHeader header, int partitions) {
         boolean onFirstUse = !FIRST_WITH_REFUSAL.containsKey(header.apiKey());

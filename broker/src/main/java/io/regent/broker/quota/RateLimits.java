@@ -32,7 +32,7 @@ final class RateLimits {
 
     private record Measured(Sensor sensor, KafkaMetric metric) {}
 
-    /** The sensors by the names of their metrics. Expired ones are removed whenever it has doubled. */
+    /** The sensors by the names of their metrics. Expired sensors are removed each time the map doubles in size. */
     private final Map<MetricName, Measured> measured = new ConcurrentHashMap<>();
 
     /** Guarded by this. */
@@ -118,7 +118,7 @@ final class RateLimits {
         }
     }
 
-    /** Without a lock while the sensor has not expired and its limit is the same. */
+    /** Returns the sensor. No lock is taken unless the sensor is new, has expired or has a different limit. */
     private Sensor sensor(MetricName name, double perSecond, Supplier<MeasurableStat> statistic) {
         Measured known = measured.get(name);
         return known != null

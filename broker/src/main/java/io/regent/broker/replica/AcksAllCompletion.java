@@ -8,12 +8,12 @@ public final class AcksAllCompletion {
     private AcksAllCompletion() {}
 
     /**
-     * The records are committed once the high watermark has passed them. If too few replicas are in sync by then, they stay
-     * in the log, and the producer gets NOT_ENOUGH_REPLICAS_AFTER_APPEND.
+     * The records are committed once the high watermark has passed them. If too few replicas are in sync by then, they
+     * stay in the log, and the producer gets NOT_ENOUGH_REPLICAS_AFTER_APPEND.
      *
      * @param endOffset the offset after the last appended record
-     * @param leaderEpoch in which they were appended. If this broker has followed another leader since, the records may be
-     *     truncated, and the high watermark says nothing of them
+     * @param leaderEpoch the epoch in which the records were appended. If this broker has followed another leader
+     *     since, the records may be truncated, and the high watermark says nothing of them
      * @param leader empty when this broker does not lead the partition now
      * @return the error for the response, NONE for success; empty while the ISR has to catch up
      */

@@ -19,11 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The requests with acks=all that wait until the ISR has their records, as {@link AcksAllCompletion} decides. The records of a
- * partition wait in offset order, so a new high watermark looks only at those that it has passed, and at one more.
+ * The requests with acks=all that wait until the ISR has their records, as {@link AcksAllCompletion} decides. The
+ * records of a partition wait in offset order, so a new high watermark checks only the waits that it has passed and the
+ * next wait.
  *
- * <p>Any thread may call it that holds no partition's lock. Its size is bounded by the requests in flight, each of which leaves at its
- * timeout.
+ * <p>Callers must hold no partition's lock. The number of waits is bounded by the requests in flight, each of which
+ * leaves at its timeout.
  */
 public final class CommitWaits {
     private static final Logger LOG = LoggerFactory.getLogger(CommitWaits.class);
@@ -32,7 +33,9 @@ public final class CommitWaits {
             ? Long.compare(a.endOffset, b.endOffset)
             : Integer.compare(a.leaderEpoch, b.leaderEpoch);
 
-    /** The records of one request in one partition. The thread that takes it from its queue decides it. */
+    /**
+     * The records of one request in one partition. The thread that removes a wait from its queue decides the outcome.
+     */
     public static final class Wait {
         private final Partition partition;
         private final int leaderEpoch;
@@ -41,7 +44,7 @@ public final class CommitWaits {
         private Countdown request;
 
         /**
-         * @param leaderEpoch in which the records were appended
+         * @param leaderEpoch the epoch in which the records were appended
          * @param endOffset the offset after the last record
          * @param response gets the error, if the records are not committed
          */
@@ -52,7 +55,10 @@ public final class CommitWaits {
             this.response = response;
         }
 
-        /** A topic may have been deleted and created again under the same name: its partition is another one. */
+        /**
+         * Compares partitions by identity, because a topic that was deleted and recreated under the same name has new
+         * partition objects.
+         */
         private boolean hasLeaderOf(Wait other) {
             return partition == other.partition && leaderEpoch == other.leaderEpoch;
         }
@@ -75,8 +81,8 @@ public final class CommitWaits {
     /**
      * Lets a request wait. Partitions that take longer than its timeout get REQUEST_TIMED_OUT.
      *
-     * @param waits at least one
-     * @param whenDecided runs once, on the thread that decides the last of them
+     * @param waits must not be empty
+     * @param whenDecided runs once, on the thread that decides the last wait
      */
     public void await(List<Wait> waits, long timeoutMs, Runnable whenDecided) {
         Countdown request = new Countdown(waits, timeoutMs, whenDecided);
@@ -88,7 +94,7 @@ public final class CommitWaits {
                 queue.add(wait);
                 return queue;
             });
-            // The high watermark may have passed it before it was in the queue.
+            // The high watermark may have passed the records before the wait was queued.
             check(wait.partition.topicPartition());
         }
         if (request.undecided.get() > 0) {
@@ -99,7 +105,9 @@ public final class CommitWaits {
         }
     }
 
-    /** To be called after every change of a partition's role or high watermark. */
+    /**
+     * Completes the waits that are decided. Must be called after every change of a partition's role or high watermark.
+     */
     void check(TopicPartition id) {
         if (!queues.containsKey(id)) {
             return;
@@ -116,8 +124,9 @@ public final class CommitWaits {
     }
 
     /**
-     * Takes the decided waits from a queue. The progress is read between its visits, since that may wait for the partition's lock and a
-     * timeout must not. It holds only for the leader epoch of the wait that was first before it was read.
+     * Removes the decided waits from a queue. The commit progress is read outside the queue's lock, because that read
+     * may wait for the partition's lock and must not block timeouts. The progress is valid only for the leader epoch of
+     * the wait that headed the queue before the read.
      */
     private static final class Pass implements BiFunction<TopicPartition, PriorityQueue<Wait>, PriorityQueue<Wait>> {
         private final List<Wait> decided = new ArrayList<>();
@@ -201,7 +210,10 @@ public final class CommitWaits {
         return requests.intValue();
     }
 
-    /** The same, with each request counted for each partition that it waits for. Exact only while nothing changes. */
+    /**
+     * The number of waits, counting a request once for each partition that it waits for. Concurrent changes make the
+     * result approximate.
+     */
     int watched() {
         return queues.values().stream().mapToInt(PriorityQueue::size).sum();
     }

@@ -36,8 +36,8 @@ final class IsrPolicy {
     }
 
     /**
-     * Whether a follower has what a member must have: all up to the high watermark, and the start of the leader's
-     * epoch, since until the watermark passes that it may be behind what was once committed (KAFKA-7128).
+     * Whether a follower may join the ISR. It must have reached both the high watermark and the start of the leader's
+     * epoch, because a new leader's high watermark may be below offsets that were already committed (KAFKA-7128).
      */
     static boolean isInSync(FollowerState follower, LeaderView view) {
         return follower.endOffsetValue() >= view.highWatermark()

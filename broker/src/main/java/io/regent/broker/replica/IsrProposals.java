@@ -20,16 +20,16 @@ import org.slf4j.event.Level;
 /**
  * Proposes changes of one partition's ISR to the controller, one at a time, and applies the responses.
  *
- * <p>Any thread may call it that does not hold the partition's lock: a change is set as pending under the write lock,
- * and sent outside of it, since a response may complete requests. No change stays pending forever. After each response
- * it is committed or withdrawn, or sent again, or replaced by newer state from the controller (KAFKA-12751,
- * KAFKA-2729).
+ * <p>Callers must not hold the partition's lock: a change is set as pending under the write lock, and sent outside of
+ * it, since a response may complete requests. No change stays pending forever. After each response it is committed or
+ * withdrawn, or sent again, or replaced by newer state from the controller (KAFKA-12751, KAFKA-2729).
  */
 final class IsrProposals {
     private static final Logger LOG = LoggerFactory.getLogger(IsrProposals.class);
 
     /**
-     * The back-off after the controller returned an error for a partition: each retry may cost it a write to ZooKeeper.
+     * The back-off after the controller returned an error for a partition: each retry may cost the controller a write
+     * to ZooKeeper.
      */
     private static final ExponentialBackoff RETRY_BACKOFF = new ExponentialBackoff(50, 2, 1_000, 0);
 
@@ -130,7 +130,7 @@ final class IsrProposals {
         return state == null ? -1 : state.brokerEpoch().orElse(-1);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are taken in
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles both success and failure.
     private void send(Sent sent) {
         alter(sent.proposal).whenComplete((confirmed, failure) -> {
             if (failure == null) {

@@ -19,13 +19,17 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  * A leader's state in one leader epoch: its followers, the ISR and a pending change of it.
  *
  * <p>{@link Partition} owns it, and calls it under its lock as each method says. It sends nothing: {@link IsrProposals}
- * does. Each leader epoch has a new one. Responses for an earlier one find it retired, and are dropped.
+ * does. Each leader epoch has a new instance. Responses for an earlier epoch find their instance retired, and are
+ * dropped.
  */
 public final class LeaderState {
 
     /** How a leader epoch begins. */
     record Start(int leaderEpoch, long epochStartOffset, int partitionEpoch, Set<Integer> isr) {
-        /** If not, another broker may have led in between, and followers may have truncated their logs. */
+        /**
+         * Whether this epoch directly follows the given state's epoch. If not, another broker may have led in between,
+         * and followers may have truncated their logs.
+         */
         boolean follows(LeaderState before) {
             return leaderEpoch == before.leaderEpoch() + 1;
         }
@@ -141,7 +145,7 @@ public final class LeaderState {
     void commit(Set<Integer> confirmed, int epoch) {
         isr = new IsrState.Committed(confirmed);
         partitionEpoch = epoch;
-        // An idle follower that is no longer a member has to be seen again to rejoin.
+        // Make fetch sessions read the partition again, so that an idle follower that has left the ISR can rejoin.
         context.operations().fetch().invalidate(log.topicPartition());
     }
 
@@ -160,8 +164,8 @@ public final class LeaderState {
     }
 
     /**
-     * How many members of the ISR are alive, for metrics. A suspected follower may stay in the ISR until its session ends. Writes
-     * still wait for it and count it, since it may be fetching after all.
+     * How many members of the ISR are alive, for metrics. A suspected follower may stay in the ISR until its session
+     * ends. Writes still wait for that follower and count it, since it may be fetching after all.
      */
     int aliveIsrSize() {
         MetadataSnapshot now = context.metadata().current();
@@ -200,7 +204,8 @@ public final class LeaderState {
             before = followers.get(follower);
         } while (!followers.replace(follower, before, before.after(fetch)));
         if (before.idle().lasts()) {
-            // Another session of the follower rests here, and relies on the state that this fetch replaced.
+            // Another session of the follower is idle on this partition, and relies on the state that this fetch
+            // replaced.
             context.operations().fetch().invalidate(log.topicPartition());
         }
         return fetch.offset().messageOffset != before.endOffsetValue();
@@ -220,7 +225,8 @@ public final class LeaderState {
         LogOffsetMetadata next = IsrPolicy.highWatermark(
                 isr, followers, view(), context.settings().lagTimeMaxMs(), context::mayJoinIsr);
         long present = log.highWatermark();
-        // At the same offset it can only move to the start of a new segment. Anything less needs no lock of the log.
+        // At an unchanged offset, the high watermark can move only to the start of a new segment. In other cases, skip
+        // the log's lock.
         boolean mayMove =
                 next.messageOffset > present || (next.messageOffset == present && next.segmentBaseOffset == present);
         return mayMove && log.maybeIncrementHighWatermark(next).isPresent();

@@ -113,7 +113,7 @@ public final class Partition {
         return leaderId == NO_LEADER ? OptionalInt.empty() : OptionalInt.of(leaderId);
     }
 
-    /** -1 before the first LeaderAndIsr. */
+    /** The current leader epoch, or -1 before the first LeaderAndIsr. */
     public int leaderEpoch() {
         return leaderEpoch;
     }
@@ -127,7 +127,7 @@ public final class Partition {
         return leader.map(state -> state.isr().isr()).orElse(Set.of());
     }
 
-    /** Without the replicas that a reassignment adds. */
+    /** The number of replicas, excluding those that a reassignment is adding. */
     int replicationFactor() {
         return assignment.replicationFactor();
     }
@@ -140,7 +140,7 @@ public final class Partition {
         return assignment.isAdding(brokerId);
     }
 
-    /** 0 on a follower. */
+    /** The number of live ISR members, or 0 on a follower. */
     int aliveIsrSize() {
         return leader.map(LeaderState::aliveIsrSize).orElse(0);
     }
@@ -233,7 +233,10 @@ public final class Partition {
         }
     }
 
-    /** Whether another broker may lead by now, unknown to this one. It lasts until the controller confirms the leader. */
+    /**
+     * Whether another broker may have become the leader without this broker knowing. The fence lasts until the
+     * controller confirms the leader.
+     */
     public boolean isFenced() {
         return leader.map(this::isFenced).orElse(false);
     }
@@ -373,7 +376,10 @@ public final class Partition {
                 + topicPartition + " in epoch " + leaderEpoch);
     }
 
-    /** As {@link PartitionReader#read}, for the first read of a follower's request. That may add it to the ISR and complete requests. */
+    /**
+     * As {@link PartitionReader#read}, for the first read of a follower's request. This read may add the follower to
+     * the ISR and complete requests.
+     */
     public LogReadInfo readAndRecordProgress(
             FetchParams params,
             FetchRequest.PartitionData wanted,
@@ -414,7 +420,7 @@ public final class Partition {
             lock.readLock().unlock();
         }
         if (!member) {
-            // First, or the high watermark could leave the follower behind.
+            // Expand the ISR before raising the high watermark, or the follower may never qualify.
             isrChanges.maybeExpand(state, params.replicaId);
             if (moved) {
                 maybeIncrementHighWatermark();
@@ -445,7 +451,7 @@ public final class Partition {
 
     /** How far the log is committed, if this broker leads. */
     public Optional<CommitProgress> commitProgress() {
-        // Under the lock, or a follower's high watermark could be taken for the leader's.
+        // Read under the lock, or after a role change the follower's high watermark could be mistaken for the leader's.
         return underRead(() -> leader.map(LeaderState::commitProgress));
     }
 
@@ -488,7 +494,7 @@ public final class Partition {
         return underRead(work);
     }
 
-    /** Waits for a change that is under way. */
+    /** Returns the change counter, after waiting for any change in progress. */
     private int settledChanges() {
         int seen = changes.get();
         return seen % 2 == 0 ? seen : underRead(changes::get);

@@ -26,7 +26,7 @@ public final class PartitionReader {
 
     /** How much one read may take. */
     public record Limits(int maxBytes, boolean minOneMessage) {
-        /** Offsets only. */
+        /** Limits for a read that returns offsets but no records. */
         public static final Limits NO_RECORDS = new Limits(0, false);
     }
 
@@ -39,13 +39,13 @@ public final class PartitionReader {
         return partition.read(() -> readUnguarded(params, wanted, limits));
     }
 
-    /** The caller ensures that the result counts only if the role has stayed the same. */
+    /** Reads without guarding against role changes. The caller must discard the result if the role has changed. */
     LogReadInfo readUnguarded(FetchParams params, FetchRequest.PartitionData wanted, Limits limits) {
         PartitionLog log = logFor(wanted.currentLeaderEpoch, params.fetchOnlyLeader());
         if (params.isFromFollower()) {
             requireFollower(params.replicaId, wanted);
         }
-        // Taken before the read: what is appended meanwhile must not make the follower look as if it lagged.
+        // Read the offsets before the records, so that a concurrent append does not make the follower appear to lag.
         long highWatermark = log.highWatermark();
         long logStart = log.logStartOffset();
         long logEnd = log.logEndOffset();
@@ -59,7 +59,7 @@ public final class PartitionReader {
         return new LogReadInfo(data, diverging, highWatermark, logStart, logEnd, lastStable);
     }
 
-    /** A leader's own epoch reaches to the log's end, which saves the search for it. */
+    /** A fetch in the leader's own epoch and within the log's range cannot diverge, which saves the epoch lookup. */
     private boolean mayDiverge(FetchRequest.PartitionData wanted, long logStart, long logEnd) {
         return wanted.lastFetchedEpoch.isPresent()
                 && !(partition.isLeader()
@@ -106,8 +106,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Where the reader's log diverges from this one, if its last epoch is unknown here or ended below its offset
-     * (KIP-595).
+     * Finds where the reader's log diverges from the local log. The logs diverge if the reader's last epoch is unknown
+     * here or ends below the fetch offset (KIP-595).
      */
     private Optional<FetchResponseData.EpochEndOffset> divergence(
             PartitionLog log, int lastFetchedEpoch, long fetchOffset, long logStartOffset) {

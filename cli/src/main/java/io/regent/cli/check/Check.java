@@ -78,7 +78,10 @@ final class Check {
     private final List<Finding> findings = new ArrayList<>();
     private final Reads reads = new Reads();
 
-    /** With the dynamic values in ZooKeeper, once they are read: these may replace listeners and stores. */
+    /**
+     * The node's configuration, including the dynamic values once they are read from ZooKeeper. Those may replace
+     * listeners and stores.
+     */
     private BrokerConfig current;
 
     private Check(BrokerConfig config, Consumer<String> progress) {
@@ -91,9 +94,9 @@ final class Check {
     }
 
     /**
-     * Blocks.
+     * Runs all checks, blocking until they are done.
      *
-     * @param progress gets a line for each step, and each second of a long one
+     * @param progress receives a line for each step, and a line per second during a long step
      */
     static Report run(Path file, Map<String, String> overrides, Consumer<String> progress) {
         List<Finding> findings = new ArrayList<>();
@@ -238,14 +241,18 @@ final class Check {
                     StartupCalls.await(znodes.config(EntityType.BROKERS, Integer.toString(nodeId))));
             current = (BrokerConfig) dynamic.layers().effective();
         } catch (StartupException e) {
-            // The message may quote a password. The load of the cluster reads the same znodes, and names the fault.
+            // The exception's message is omitted because it may quote a password. The load of the cluster reads the
+            // same znodes, and names the fault.
             findings.add(Findings.notChecked(
                     "listeners and stores that are configured dynamically",
                     EntityType.BROKERS.parent() + " cannot be read"));
         }
     }
 
-    /** Surveys the brokers on each listener that the node uses. Returns what it found on the controller's. */
+    /**
+     * Surveys the brokers on each listener that the node uses. Returns the surveys from the listener that the
+     * controller uses.
+     */
     private Map<Integer, BrokerSurvey> survey(List<BrokerRegistration> brokers) {
         if (brokers.isEmpty()) {
             findings.add(Findings.notChecked(OF_BROKERS, "no broker is registered"));

@@ -30,7 +30,7 @@ final class SettingChecks {
     private static final String POLICY = ServerLogConfigs.CREATE_TOPIC_POLICY_CLASS_NAME_CONFIG;
 
     /**
-     * @param decides completes "which decides"
+     * @param decides what the key controls, as a phrase for the message
      * @param isHarmful whether this value would lose data or protection, in a cluster where no broker has it
      */
     private record Setting(String key, String decides, Predicate<String> isHarmful) {

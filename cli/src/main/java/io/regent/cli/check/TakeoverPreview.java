@@ -27,7 +27,10 @@ final class TakeoverPreview {
 
     private TakeoverPreview() {}
 
-    /** @param protocol the lowest of the live brokers; empty unless each has reported its own */
+    /**
+     * @param protocol the lowest protocol level among the live brokers; empty unless every broker has reported its
+     *     level
+     */
     static List<Finding> of(
             Controller controller,
             StoreEvent.Loaded loaded,

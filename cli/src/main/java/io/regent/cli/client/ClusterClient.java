@@ -42,13 +42,16 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
 /** A cluster that responds: its metadata, Kafka's clients for it, and their failures as sentences. One thread. */
 public final class ClusterClient implements AutoCloseable {
-    /** The most that a command waits for one broker whose response it can do without. A hung one must not take the whole timeout. */
+    /**
+     * The most that a command waits for one broker whose response it can do without. A hung broker must not take the
+     * whole timeout.
+     */
     private static final Duration OPTIONAL_RESPONSE = Duration.ofSeconds(5);
 
-    /** Metadata reaches all brokers within milliseconds. */
+    /** The polling interval is short, because metadata reaches all brokers within milliseconds. */
     private static final Duration PAUSE = Duration.ofMillis(50);
 
-    /** Each attempt connects and logs in to all brokers. */
+    /** The pause between retries is longer, because each attempt connects and logs in to all brokers. */
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
     private final Destination destination;
@@ -125,7 +128,7 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * @param action completes "cannot ..."
+     * @param action what is attempted, as a phrase that follows "cannot" in the error message
      * @throws CommandFailure whose cause is Kafka's exception
      */
     public <T> T await(KafkaFuture<T> request, String action) {
@@ -160,7 +163,10 @@ public final class ClusterClient implements AutoCloseable {
                 .toList();
     }
 
-    /** @throws CommandFailure if the user may not describe it, or with the nearest name if it does not exist */
+    /**
+     * @throws CommandFailure if the user may not describe the topic, or if it does not exist; the message then suggests
+     *     a similar name
+     */
     TopicMetadata topic(String name) {
         return findTopic(name)
                 .orElseThrow(() -> new CommandFailure(unknown(
@@ -172,7 +178,7 @@ public final class ClusterClient implements AutoCloseable {
                                 : "see: " + destination.suggest("topic list"))));
     }
 
-    /** @throws CommandFailure if the user may not describe it */
+    /** @throws CommandFailure if the user may not describe the topic */
     Optional<TopicMetadata> findTopic(String name) {
         if (!Topic.isValid(name)) {
             return Optional.empty();
@@ -186,7 +192,7 @@ public final class ClusterClient implements AutoCloseable {
         };
     }
 
-    /** @param otherwise what to say if no name is near */
+    /** @param otherwise the hint to give if no similar name exists */
     static String unknown(String kind, String name, Collection<String> names, String otherwise) {
         return "there is no " + kind + " '" + name + "'; "
                 + Nearest.to(name, names)
@@ -226,7 +232,8 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * Waits until every broker that responds has metadata of these topics that meets the condition, since the next command may ask any.
+     * Waits until every broker that responds has metadata of these topics that meets the condition, since the next
+     * command may ask any broker.
      *
      * @return false if the timeout has passed
      */
@@ -257,10 +264,10 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * Makes a call to all live brokers at once. After a failure that may pass, it repeats all calls until the timeout, since another
-     * broker may have taken over.
+     * Makes a call to all live brokers at once. After a failure that may pass, it repeats all calls until the timeout,
+     * since another broker may have taken over.
      *
-     * @param action completes "cannot ..."
+     * @param action what is attempted, as a phrase that follows "cannot" in the error message
      * @return the results by broker id
      */
     <T> Map<Integer, T> askAll(BrokerCall<T> call, String action) {

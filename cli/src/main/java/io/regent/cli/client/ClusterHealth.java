@@ -89,7 +89,10 @@ record ClusterHealth(
         return new ClusterHealth(controller, List.copyOf(live.keySet()), down, unreachable, disks, judged);
     }
 
-    /** Fails if the broker does not respond at its advertised address. */
+    /**
+     * Asks whether a broker caps min.insync.replicas. The future fails if the broker does not respond at its advertised
+     * address.
+     */
     private static CompletableFuture<Boolean> capsMinIsr(Node broker, Destination destination, Duration timeout) {
         return Background.start(() -> {
                     try (Contact contact = Contact.open(Contact.addressOf(broker), destination.settings(), timeout)) {

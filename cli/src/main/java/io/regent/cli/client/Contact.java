@@ -35,13 +35,19 @@ import org.apache.kafka.common.utils.Utils;
  * @param brokers the live brokers, as that broker advertises them
  */
 record Contact(String address, BrokerProbe probe, List<Node> brokers) implements AutoCloseable {
-    /** Supported by every Kafka since 2.0. */
+    /** This version is supported by every Kafka since 2.0. */
     private static final short DESCRIBE_CONFIGS_VERSION = 2;
 
-    /** Apache Kafka reads a znode for each topic of a request, and holds a request thread meanwhile. */
+    /**
+     * Requests are kept small, because Apache Kafka reads a znode for each topic of a request, and holds a request
+     * thread meanwhile.
+     */
     private static final int TOPICS_PER_REQUEST = 1_000;
 
-    /** Commands can do without settings, and a broker that reads them from a dead ZooKeeper does not respond. */
+    /**
+     * The timeout is short, because commands can do without settings, and a broker that reads them from a dead
+     * ZooKeeper does not respond.
+     */
     private static final Duration SETTINGS_TIMEOUT = Duration.ofSeconds(3);
 
     /**
@@ -105,12 +111,12 @@ record Contact(String address, BrokerProbe probe, List<Node> brokers) implements
         return Utils.formatAddress(broker.host(), broker.port());
     }
 
-    /** Of all topics that the user may describe. */
+    /** Reads the metadata of all topics that the user may describe. */
     MetadataResponse metadata() {
         return metadata(null);
     }
 
-    /** Creates none of the topics. */
+    /** Reads the metadata of these topics without auto-creating them. */
     MetadataResponse metadata(List<String> topics) {
         try {
             return probe.metadata(topics);

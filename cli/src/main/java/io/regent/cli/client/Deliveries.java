@@ -19,7 +19,7 @@ final class Deliveries {
         this.warnings = warnings;
     }
 
-    /** A line is unfit, and the others are not affected. */
+    /** Counts a line that cannot be written. Other lines are not affected. */
     synchronized void refuse(long line, String reason) {
         if (++refused <= Output.MAX_LISTED) {
             warnings.accept("line " + line + " " + reason);
@@ -44,7 +44,7 @@ final class Deliveries {
         }
     }
 
-    /** Completes with the first error that further lines would meet too. */
+    /** Completes with the first fatal send error. */
     CompletableFuture<Throwable> failure() {
         return failure;
     }

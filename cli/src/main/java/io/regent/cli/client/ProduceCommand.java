@@ -46,22 +46,24 @@ import picocli.CommandLine.Parameters;
             "Waits for all in-sync replicas (acks=all). Exits with 1 if a line was not written, and says why."
         })
 public final class ProduceCommand implements Callable<Integer> {
-    /** A line is copied a few times, and has to fit into the command's heap. */
+    /** Lines are limited because each is copied a few times, and has to fit into the command's heap. */
     private static final int MAX_LINE_BYTES = 64_000_000;
 
     private static final int BATCH_BYTES = 64 * 1024;
     private static final int BUFFER_BYTES = 8 << 20;
 
-    /** Fills batches from a file, and is not noticed by someone who types. */
+    /** This delay fills batches when the input is a file, and is too short to notice when typing. */
     private static final int LINGER_MS = 5;
 
-    /** A request that a hung leader does not answer can be repeated to its successor within the timeout. */
+    /**
+     * The timeout is divided into attempts, so that a request to a hung leader can be retried on its successor in time.
+     */
     private static final int ATTEMPTS_PER_TIMEOUT = 3;
 
-    /** Lets the records time out before closing does, so that their error names the cause. */
+    /** The extra time for closing the producer. Records then time out first, with an error that names the cause. */
     private static final Duration CLOSE_MARGIN = Duration.ofSeconds(10);
 
-    /** For the explanation of a timeout, which comes on top of it. */
+    /** The additional time allowed for finding out why a write timed out. */
     private static final Duration DIAGNOSIS_TIMEOUT = Duration.ofSeconds(3);
 
     @Parameters(paramLabel = "TOPIC", description = "An existing topic.")
@@ -190,7 +192,7 @@ public final class ProduceCommand implements Callable<Integer> {
         return fromJson ? JsonFormat.parser() : new TextFormat(parseHeaders, hasKey, separator)::parse;
     }
 
-    /** Adds what the options say about all records. */
+    /** Applies the options that affect every record. */
     private Message.Parser withOptions(Message.Parser format) {
         byte[] commonKey = key == null ? null : TextFormat.argument("--key", key);
         List<Header> common = headers.stream().map(ProduceCommand::header).toList();
@@ -233,8 +235,8 @@ public final class ProduceCommand implements Callable<Integer> {
     }
 
     /**
-     * The producer gets the topic's limit of size. With a lower one it would refuse records that the topic takes, and with larger batches
-     * it would split and resend them until the timeout.
+     * The producer gets the topic's size limit. With a lower limit it would refuse records that the topic takes, and
+     * with larger batches it would split and resend them until the timeout.
      */
     private Producer<byte[], byte[]> newProducer(ClusterClient cluster) {
         int maxBytes = Math.min(
@@ -248,8 +250,8 @@ public final class ProduceCommand implements Callable<Integer> {
                         .kafka()
                         .getOrDefault(ProducerConfig.COMPRESSION_TYPE_CONFIG, CompressionType.NONE.name)
                 : compression.name;
-        // The producer checks a record's size before compression, so only the broker can tell whether a compressed one
-        // fits.
+        // The producer checks a record's size before compression, so only the broker can tell whether a compressed
+        // record fits.
         int maxRecordBytes = codec.equals(CompressionType.NONE.name) ? maxBytes : MAX_LINE_BYTES;
         int timeoutMs = (int) timeout.get().toMillis();
         Map<String, Object> config = cluster.config(Map.of(

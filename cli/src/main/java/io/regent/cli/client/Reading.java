@@ -33,14 +33,18 @@ final class Reading implements ConsumerRebalanceListener {
     /** A partition without a leader must not delay the end of a command that has printed all it should. */
     private static final Duration POSITIONS_TIMEOUT = Duration.ofSeconds(5);
 
-    /** For the last commit, and for offsets at the start and the end. Enough for a coordinator's failover, and short enough for Ctrl-C. */
+    /**
+     * The timeout for the last commit and for looking up start and end offsets. It outlasts a coordinator failover, but
+     * keeps Ctrl-C usable.
+     */
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
     /**
-     * When to stop.
+     * The conditions for stopping.
      *
-     * @param end before this position in the records that a partition has when it is assigned, or when the position's time has come
-     * @param idle after this time without a record
+     * @param end stop before this position, which is resolved when a partition is assigned or, for a future time, when
+     *     that time comes
+     * @param idle stop after this time without a record
      */
     record Limits(long records, Optional<Position> end, Optional<Duration> idle) {}
 
@@ -59,7 +63,7 @@ final class Reading implements ConsumerRebalanceListener {
     private boolean isCommitting;
     private boolean isAssigned;
 
-    /** Whether there is an end, and it is not in the future. */
+    /** Whether an end position is set and is not in the future. */
     private boolean isEnding;
 
     private long printed;
@@ -109,7 +113,10 @@ final class Reading implements ConsumerRebalanceListener {
         }
     }
 
-    /** The limit may be reached before every partition has a position. Without a commit, its records would not count as lag. */
+    /**
+     * The limit may be reached before every partition has a position. Without a commit, such a partition's records
+     * would not count as lag.
+     */
     private void addUnreadPartitions() {
         Timer timer = Time.SYSTEM.timer(POSITIONS_TIMEOUT);
         for (TopicPartition partition : List.copyOf(Sets.difference(consumer.assignment(), next.keySet()))) {
@@ -128,7 +135,7 @@ final class Reading implements ConsumerRebalanceListener {
         if (records.isEmpty()) {
             out.closeIfUnread();
         } else {
-            // Only now, since the time in which a slow reader blocks the output is not idle.
+            // Restart the idle timer after printing, because time spent blocked by a slow reader is not idle time.
             idle.reset().start();
         }
         if (inGroup && !isCommitting && !next.equals(committed)) {
@@ -165,7 +172,9 @@ final class Reading implements ConsumerRebalanceListener {
         advance(partition, Duration.ZERO);
     }
 
-    /** Only for a partition whose fetched records are all printed. */
+    /**
+     * Takes the consumer's position as the next offset. All fetched records of the partition must have been printed.
+     */
     private void advance(TopicPartition partition, Duration timeout) {
         try {
             next.put(partition, new OffsetAndMetadata(consumer.position(partition, timeout)));
@@ -202,7 +211,10 @@ final class Reading implements ConsumerRebalanceListener {
                                 && next.get(partition).offset() >= ends.get(partition));
     }
 
-    /** Silence is a result only if the leaders respond. The time for joining a group is not silence. */
+    /**
+     * Whether the idle limit is reached. A lack of records counts only if the leaders respond, and the time for joining
+     * a group does not count.
+     */
     private boolean hasIdled() {
         // Records that exist come at once, so a command that is meant to end must not wait for them forever.
         if (limits.idle().isEmpty() && !isEnding) {
@@ -223,7 +235,7 @@ final class Reading implements ConsumerRebalanceListener {
     private void commit() {
         if (inGroup && !next.isEmpty() && !next.equals(committed)) {
             Map<TopicPartition, OffsetAndMetadata> offsets = Map.copyOf(next);
-            // One attempt: closing the consumer revokes the partitions, and must not wait again.
+            // Try only once: closing the consumer revokes the partitions, and must not wait again.
             next.clear();
             try {
                 consumer.commitSync(offsets, REQUEST_TIMEOUT);

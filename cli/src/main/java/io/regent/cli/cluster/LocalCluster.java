@@ -69,7 +69,7 @@ public final class LocalCluster {
         this.state = state;
     }
 
-    /** The files of the cluster in this directory, or in the default one. */
+    /** The files of the cluster in this directory, or in the default directory. */
     public static ClusterFiles filesIn(Optional<Path> directory) {
         return new ClusterFiles(directory.orElseGet(() -> Home.data().resolve("cluster")));
     }
@@ -226,7 +226,7 @@ public final class LocalCluster {
         start(node, command);
     }
 
-    /** The same, with another command than the launcher's. */
+    /** Starts a node with the given command instead of the launcher's command. */
     public Process start(NodeName node, List<String> command) {
         Process process = NodeStarter.start(command, files.log(node));
         state = state.with(node, NodeProcess.of(process.toHandle()));
@@ -352,7 +352,10 @@ public final class LocalCluster {
         writeProperties(1, id -> overrides);
     }
 
-    /** The same, for brokers that also serve the live page: at their own port plus {@value #PAGE_PORT}, or at another free one. */
+    /**
+     * Writes the properties files for brokers that also serve the live page: at their own port plus
+     * {@value #PAGE_PORT}, or at another free port.
+     */
     void writePropertiesWithPages(ClusterOverrides overrides) {
         writeProperties(1, id -> {
             Map<String, String> settings = new LinkedHashMap<>();

@@ -32,7 +32,7 @@ import org.apache.kafka.common.utils.Time;
  */
 public final class ClientSettings {
 
-    /** No keys. A login to ZooKeeper can still come from the JVM's JAAS file. */
+    /** Empty settings. A login to ZooKeeper can still come from the JVM's JAAS file. */
     public static final ClientSettings NONE = new ClientSettings(Map.of());
 
     private static final Pattern ZOOKEEPER_KEY = Pattern.compile("(regent\\.)?zookeeper\\..*");
@@ -57,7 +57,7 @@ public final class ClientSettings {
         return read(file, warning -> {});
     }
 
-    /** Likewise; {@code warnings} gets what is probably not intended, also before a failure. */
+    /** Like {@link #read(Path)}, but reports suspicious settings to {@code warnings}, even if the check then fails. */
     static ClientSettings read(Path file, Consumer<String> warnings) {
         PropertiesFile read = InputFile.properties(file, Map.of());
         read.warnings().forEach(warnings);
@@ -72,7 +72,10 @@ public final class ClientSettings {
         }
     }
 
-    /** Kafka's parser quotes the word at which it fails, which may be a part of the password. */
+    /**
+     * Checks the JAAS entry with a fixed error message. Kafka's parser quotes the word at which it fails, which may be
+     * part of the password.
+     */
     private void checkJaasEntry(Path file) {
         if (keys.containsKey(SaslConfigs.SASL_JAAS_CONFIG)) {
             Map<String, ?> values = parsed().values();
@@ -86,7 +89,7 @@ public final class ClientSettings {
         }
     }
 
-    /** The messages of an error and its causes. Kafka's outermost one seldom says what is wrong. */
+    /** The messages of an error and its causes. Kafka's outermost message seldom says what is wrong. */
     public static String reason(Throwable error) {
         return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
                 .filter(each ->
@@ -126,7 +129,7 @@ public final class ClientSettings {
         return protocol().equals(PLAINTEXT);
     }
 
-    /** For reports, as in "secured by SASL_SSL with SCRAM-SHA-512"; empty for plaintext. */
+    /** Describes the security for reports, as in "secured by SASL_SSL with SCRAM-SHA-512"; empty for plaintext. */
     public Optional<String> description() {
         if (isPlaintext()) {
             return Optional.empty();
@@ -145,7 +148,10 @@ public final class ClientSettings {
         return ClientUtils.createChannelBuilder(parsed(), Time.SYSTEM, new LogContext());
     }
 
-    /** With the variables of {@code config.providers} replaced, as Kafka's clients do for their own keys. */
+    /**
+     * Returns the settings with the variables of {@code config.providers} replaced, as Kafka's clients do for their own
+     * keys.
+     */
     private Map<String, Object> resolved() {
         return new AbstractConfig(new ConfigDef(), keys, false).originals();
     }

@@ -18,7 +18,7 @@ public final class CommandFailure extends RuntimeException {
         super(message, cause);
     }
 
-    /** @throws CommandFailure naming the option, unless its value is one of these */
+    /** @throws CommandFailure naming the option, unless its value is in this range */
     public static void requireWithin(String option, long value, long min, long max) {
         if (value < min || value > max) {
             throw new CommandFailure(option + " must be between " + min + " and " + max + ", not " + value);

@@ -20,7 +20,9 @@ import java.util.stream.Stream;
  */
 public final class Processes {
 
-    /** For system utilities such as {@code ps}, which need milliseconds unless the machine is overloaded. */
+    /**
+     * The timeout for system utilities such as {@code ps}, which need milliseconds unless the machine is overloaded.
+     */
     public static final Duration UTILITY_TIMEOUT = Duration.ofSeconds(30);
 
     private static final List<Path> NICE = List.of(Path.of("/usr/bin/nice"), Path.of("/bin/nice"));
@@ -81,8 +83,9 @@ public final class Processes {
     }
 
     /**
-     * Starts a command at the lowest priority, without input or output, so that it can outlive this JVM. It stays in this session:
-     * Linux may give each session an equal share of the processors, whatever the priorities within it are.
+     * Starts a command at the lowest priority, without input or output, so that it can outlive this JVM. The process
+     * stays in this session: Linux may give each session an equal share of the processors, whatever the priorities
+     * within it are.
      */
     public static void startInBackground(List<String> command) throws IOException {
         Stream<String> nice = NICE.stream()
@@ -123,7 +126,7 @@ public final class Processes {
         }
     }
 
-    /** A class of its own, so that only commands that bind a process pay for the check. */
+    /** The check is in a separate class, so that only commands that bind a process pay for it. */
     private static final class Binding {
         static final boolean SUPPORTED = isSupported();
 

@@ -90,7 +90,7 @@ final class ZshScript {
         return ":" + escaped(argument.paramLabel()) + ":" + action;
     }
 
-    /** The first sentence. */
+    /** Returns the first sentence of a description. */
     private static String summary(String[] description) {
         return description.length == 0 ? "" : description[0].replaceFirst("\\.( .*)?$", "");
     }

@@ -63,7 +63,7 @@ final class EnterCommand implements Callable<Integer> {
             ProgressLine progress = new ProgressLine(output);
             Handover handover = polling.until(
                     () -> handover(cluster, progress), found -> found.pending().isEmpty());
-            // A move may have begun between the check and the mark. The controller begins no unsafe one once it knows
+            // A move may have begun between the check and the mark. The controller begins no unsafe move once it knows
             // the mark.
             Verdict latest = force || !handover.pending().isEmpty()
                     ? verdict

@@ -35,7 +35,7 @@ import picocli.CommandLine.Mixin;
             "A drained broker is released, unless it has been in maintenance since it was drained."
         })
 final class LeaveCommand implements Callable<Integer> {
-    /** Keeps each of the controller's steps short, and the request's znode small. */
+    /** This limit keeps each of the controller's steps short, and the request's znode small. */
     private static final int ELECTIONS_PER_REQUEST = Math.min(1_000, PlanZnodes.MOVES_PER_CHUNK);
 
     @Mixin
@@ -71,7 +71,7 @@ final class LeaveCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns the drained brokers that it has released; empty after a conflict. */
+    /** Removes the marks. Returns the drained brokers that were released, or empty after a write conflict. */
     private static Optional<Set<Integer>> unmark(
             SortedSet<Integer> ids, OperationZnodes.Stored stored, OperatedCluster cluster) {
         BrokerMarks marks = stored.marks();
@@ -116,7 +116,10 @@ final class LeaveCommand implements Callable<Integer> {
         return recovery;
     }
 
-    /** A request is accepted when the controller has completed the one before it. */
+    /**
+     * Requests the elections in portions. Each request is accepted only after the controller has completed the previous
+     * request.
+     */
     private static void elect(List<PartitionId> partitions, OperatedCluster cluster, Polling polling) {
         for (List<PartitionId> portion : Lists.partition(partitions, ELECTIONS_PER_REQUEST)) {
             if (!polling.until(

@@ -29,8 +29,8 @@ import java.util.function.Function;
 record Verdict(SortedSet<Integer> brokers, Set<Integer> others, RestartCheck check, List<String> unchecked) {
 
     /**
-     * Reads the image, which must be newer than the marks: an older one may show a broker in sync that has been marked, stopped and
-     * unmarked since.
+     * Reads the image, which must be newer than the marks: an older image may show a broker in sync that has been
+     * marked, stopped and unmarked since.
      *
      * @throws CommandFailure if a broker is unknown
      */
@@ -91,7 +91,7 @@ record Verdict(SortedSet<Integer> brokers, Set<Integer> others, RestartCheck che
         return lines;
     }
 
-    /** Those that go offline come first, since the list may be cut. */
+    /** Lists the partitions that would go offline first, because the list may be shortened. */
     private static List<String> listed(List<RestartCheck.Risk> risks) {
         return Output.listed(
                 risks.stream()

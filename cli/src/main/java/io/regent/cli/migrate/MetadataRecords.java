@@ -49,7 +49,10 @@ final class MetadataRecords {
     /** The type of a group's configuration, which Kafka 3.9's classes do not know. */
     static final byte GROUP_RESOURCE = 32;
 
-    /** Every Kafka 4 starts with it, as after an upgrade from 3.9. It has SCRAM, tokens and several log directories. */
+    /**
+     * Every Kafka 4 can start with this metadata version, as after an upgrade from 3.9. The version supports SCRAM,
+     * tokens and several log directories.
+     */
     private static final MetadataVersion METADATA_VERSION = MetadataVersion.IBP_3_9_IV0;
 
     private static final Set<String> QUOTAS = Set.of(
@@ -59,7 +62,10 @@ final class MetadataRecords {
             "controller_mutation_rate",
             "connection_creation_rate");
 
-    /** As dynamic values they would hide the controller listener, and Kafka 4 takes advertised listeners only from its properties. */
+    /**
+     * As dynamic values these keys would hide the controller listener, and Kafka 4 takes advertised listeners only from
+     * its properties.
+     */
     private static final Set<String> LISTENER_LISTS =
             Set.of("listeners", "advertised.listeners", "listener.security.protocol.map");
 
@@ -109,7 +115,10 @@ final class MetadataRecords {
         records.add(new FeatureLevelRecord().setName(name).setFeatureLevel(level));
     }
 
-    /** No broker is registered, so no partition has a leader. Removing one raises the epochs, as it does under any controller. */
+    /**
+     * No broker is registered, so no partition has a leader. Removing a leader raises the epochs, as it does under any
+     * controller.
+     */
     private void addTopic(TopicImage topic) {
         Uuid id = new Uuid(topic.id().mostSignificantBits(), topic.id().leastSignificantBits());
         records.add(new TopicRecord().setName(topic.name()).setTopicId(id));
@@ -146,7 +155,7 @@ final class MetadataRecords {
                 case TOPICS -> throw new IllegalStateException("The settings of topics are in the image");
             }
         } catch (IllegalArgumentException e) {
-            // The message may quote a credential.
+            // The exception's message is omitted because it may quote a credential.
             report.add(Problem.ZNODE_UNREADABLE, path);
         }
     }
@@ -184,7 +193,7 @@ final class MetadataRecords {
         });
     }
 
-    /** @param names the user's, and the client's if the znode is that of a user's client */
+    /** @param names the user's name, followed by the client id if the znode belongs to a user's client */
     private void addUser(String path, List<String> names, Map<String, String> config) {
         EntityData user = entity(ClientQuotaEntity.USER, names.getFirst());
         if (names.size() > 1) {

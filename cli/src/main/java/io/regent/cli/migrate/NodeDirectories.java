@@ -30,7 +30,7 @@ import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
  *   <li>A {@link Journal} in each directory. From now on Regent refuses to start.
  *   <li>Version 1 of {@code meta.properties} in the log directories. From now on Kafka refuses to start in ZooKeeper mode.
  *   <li>The snapshot.
- *   <li>{@code meta.properties} in a separate metadata directory. Before the snapshot, it would let Kafka 4 begin an empty cluster.
+ *   <li>{@code meta.properties} in a separate metadata directory. If written before the snapshot, this file would let Kafka 4 begin an empty cluster.
  *   <li>The new properties, without which Kafka 4 cannot start.
  * </ol>
  *
@@ -88,7 +88,7 @@ final class NodeDirectories {
         }
     }
 
-    /** Checks that the directories are of this cluster, and have nothing of KRaft from elsewhere. */
+    /** Checks that the directories belong to this cluster, and hold no KRaft data from another source. */
     void checkContent(String clusterId) throws IOException {
         for (Path directory : node.logDirs()) {
             DirectoryIdentity.read(directory.toFile())
@@ -212,7 +212,9 @@ final class NodeDirectories {
                 : "";
     }
 
-    /** A directory keeps its id if it has one. Otherwise Kafka gives it one at its start. */
+    /**
+     * Builds the new meta.properties. An existing directory id is kept; otherwise Kafka assigns an id when it starts.
+     */
     private byte[] newIdentity(Path directory, Export export) throws IOException {
         MetaProperties identity = new MetaProperties.Builder(DirectoryIdentity.read(directory.toFile()))
                 .setVersion(MetaPropertiesVersion.V1)

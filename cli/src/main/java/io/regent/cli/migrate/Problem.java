@@ -186,7 +186,9 @@ enum Problem {
         this.remedy = remedy;
     }
 
-    /** Scripts depend on it, so constants keep their names. */
+    /**
+     * The code is derived from the constant's name. Scripts depend on the codes, so the constants must not be renamed.
+     */
     String code() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -37,7 +37,7 @@ final class RunningCluster {
 
     private static final short DESCRIBE_CONFIGS_VERSION = 3;
 
-    /** A topic takes about 4 kB of the response. */
+    /** Requests are split because each topic takes about 4 kB of the response. */
     private static final int RESOURCES_PER_REQUEST = 1_000;
 
     /** The source of a group's own settings, which Kafka 3.9's classes do not know. */
@@ -123,12 +123,12 @@ final class RunningCluster {
                 .values();
     }
 
-    /** Empty without an authorizer. */
+    /** Returns all ACLs, or empty if the cluster has no authorizer. */
     Optional<Collection<AclBinding>> acls() {
         return ifAvailable(client.admin().describeAcls(AclBindingFilter.ANY).values(), "describe the ACLs");
     }
 
-    /** Empty if tokens are disabled, or are not shown on this listener. */
+    /** Returns the delegation tokens, or empty if tokens are disabled, or are not shown on this listener. */
     Optional<List<DelegationToken>> tokens() {
         return ifAvailable(
                 client.admin().describeDelegationToken().delegationTokens(), "describe the delegation tokens");

@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 /** A blocking connection to one broker. One thread at a time, but any thread may close it. */
 interface BrokerConnection extends Closeable {
 
-    /** Far more than any real Metadata response; a peer that does not speak Kafka's protocol yields larger lengths. */
+    /**
+     * This limit is far above any real Metadata response; a peer that does not speak Kafka's protocol yields larger
+     * lengths.
+     */
     int MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
     /** Sends a request and waits for its response. Neither buffer holds the size that precedes it on the wire. */

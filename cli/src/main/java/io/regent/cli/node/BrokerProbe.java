@@ -71,7 +71,7 @@ public final class BrokerProbe implements CoordinatorClient.Connection, AutoClos
                         : new SecureConnection(host, port, settings, timeoutMs));
     }
 
-    /** The broker's metadata of the cluster and of these topics. Creates none of them. */
+    /** The broker's metadata of the cluster and of these topics. No topic is auto-created. */
     public MetadataResponse metadata(List<String> topics) throws IOException {
         return (MetadataResponse) send(
                 ApiKeys.METADATA, METADATA_VERSION, new MetadataRequest.Builder(topics, false).build(METADATA_VERSION));
@@ -166,7 +166,7 @@ public final class BrokerProbe implements CoordinatorClient.Connection, AutoClos
         connection.close();
     }
 
-    /** Whether the broker requires no more in-sync replicas than a partition has. */
+    /** Whether the broker caps min.insync.replicas at a partition's number of replicas. */
     public boolean capsMinIsr() throws IOException {
         ApiVersion produce = versions().apiVersion(ApiKeys.PRODUCE.id);
         return produce == null || produce.maxVersion() >= BrokerSurvey.PRODUCE_VERSION_WITH_CAPPED_MIN_ISR;

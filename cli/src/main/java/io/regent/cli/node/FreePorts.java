@@ -14,19 +14,20 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Finds free TCP ports on the loopback address.
  *
- * <p>Nobody listens on a picked port before its node has started, or while it is down. So this JVM holds the UDP port of the same
- * number until it ends, by which other drills and the testkit see that it is taken. Other programs do not. Any thread.
+ * <p>Nobody listens on a picked port before its node has started, or while it is down. So this JVM holds the UDP port
+ * of the same number until the JVM exits, by which other drills and the testkit see that the TCP port is taken. Other
+ * programs do not see this reservation. Any thread.
  */
 public final class FreePorts {
     /**
-     * Below every system's ephemeral range: a port from that range may be taken by any outgoing connection while its
-     * broker is down, and then the broker could not restart.
+     * The ports lie below every system's ephemeral range: a port from that range may be taken by any outgoing
+     * connection while its broker is down, and then the broker could not restart.
      */
     private static final int FIRST = 15_000;
 
     private static final int LAST = 32_000;
 
-    /** Enough even if nearly every port is taken; after that, fail. */
+    /** This many attempts are enough even if nearly every port is taken. */
     private static final int MAX_ATTEMPTS = 2_000;
 
     /** Keeps the sockets from the garbage collector, which would close them. */
@@ -37,7 +38,7 @@ public final class FreePorts {
     /** Whether a server could listen on this port of the loopback address now. */
     public static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
-            // As servers do: a port whose last connections are in TIME_WAIT counts as free.
+            // Reuse the address as servers do, so that a port with connections in TIME_WAIT counts as free.
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;

@@ -33,7 +33,7 @@ public final class ZooKeeperNode implements Runnable {
     private final Consumer<String> announce;
 
     /**
-     * @param config not parsed yet
+     * @param config the configuration, which {@link #run} parses
      * @param announce receives one line when the server serves
      */
     public ZooKeeperNode(ZooKeeperConfig config, Consumer<String> announce) {

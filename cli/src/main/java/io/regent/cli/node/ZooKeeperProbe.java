@@ -18,7 +18,7 @@ public final class ZooKeeperProbe {
 
     private ZooKeeperProbe() {}
 
-    /** On a port without TLS. */
+    /** Whether the server responds to {@code srvr} on a port without TLS. */
     public static boolean serves(String host, int port, int timeoutMs) {
         return serves(host, port, timeoutMs, ZkSecurity.NONE);
     }

@@ -40,7 +40,7 @@ public final class ClusterAccess {
         return json;
     }
 
-    /** Whether an option names a cluster, or the settings for one. */
+    /** Whether an option names a cluster, or the settings to connect to a cluster. */
     public boolean isGiven() {
         return zooKeeper != null || directory != null || commandConfig.isGiven();
     }

@@ -56,16 +56,16 @@ import org.apache.zookeeper.KeeperException.Code;
 public final class OperatedCluster implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MS = 18_000;
 
-    /** An operator waits for the error. */
+    /** The timeout is short, because an operator is waiting for the result. */
     private static final int CONNECTION_TIMEOUT_MS = 8_000;
 
-    /** The first TLS handshake of a JVM loads hundreds of classes. */
+    /** The timeout with TLS is longer, because the first TLS handshake of a JVM loads hundreds of classes. */
     private static final int TLS_CONNECTION_TIMEOUT_MS = 15_000;
 
-    /** A write conflicts only if another one has succeeded, so this many writers can compete. */
+    /** A write conflicts only if another write has succeeded, so this many writers can compete. */
     private static final int MAX_CONFLICTS = 20;
 
-    /** How long a Regent controller may count as Kafka's after its election. */
+    /** How long after its election a Regent controller may still look like a Kafka controller. */
     private static final Duration TAKEOVER_TIME = Duration.ofSeconds(3);
 
     private static final int NO_NODE = -1;
@@ -120,12 +120,12 @@ public final class OperatedCluster implements AutoCloseable {
         return await(new ClusterZnodes(session).exists(ClusterIdZnode.PATH));
     }
 
-    /** For other znodes than plans and marks; see {@link #await}. */
+    /** The session, for access to znodes other than plans and marks. Wait for its calls with {@link #await}. */
     public ZkSession session() {
         return session;
     }
 
-    /** For reading and writing plans and marks; see {@link #await}. */
+    /** The znodes of plans and marks. Wait for their calls with {@link #await}. */
     public OperationZnodes znodes() {
         return znodes;
     }
@@ -135,7 +135,10 @@ public final class OperatedCluster implements AutoCloseable {
         return await(znodes.read());
     }
 
-    /** As {@link #read}, but does not take a Regent controller that is just beginning its term for Kafka's. */
+    /**
+     * Like {@link #read}, but waits briefly so that a newly elected Regent controller is not mistaken for a Kafka
+     * controller.
+     */
     public OperationZnodes.Stored readAfterTakeover(Output output) {
         return new Polling(output, TAKEOVER_TIME)
                 .until(this::read, stored -> stored.controllerKind() != OperationZnodes.ControllerKind.KAFKA);
@@ -157,12 +160,15 @@ public final class OperatedCluster implements AutoCloseable {
                 + " times meanwhile; nothing was changed, try again");
     }
 
-    /** Writes the marks unless they are equal to those read. False, and nothing written, if they have changed since. */
+    /**
+     * Writes the marks unless they are equal to those read. Returns false and writes nothing if the stored marks have
+     * changed since.
+     */
     public boolean setMarks(OperationZnodes.Stored read, BrokerMarks next) {
         return next.equals(read.marks()) || await(znodes.setMarks(read, next));
     }
 
-    /** The result of a call of {@link #znodes}. */
+    /** Waits for a ZooKeeper call and returns its result. */
     public <T> T await(CompletableFuture<T> call) {
         try {
             return call.join();
@@ -209,8 +215,8 @@ public final class OperatedCluster implements AutoCloseable {
     }
 
     /**
-     * Adds the replicas in failed log directories, which ZooKeeper does not show. Only brokers with a replica that is not in service are
-     * queried. Those of a broker that does not respond count as lagging.
+     * Adds the replicas in failed log directories, which ZooKeeper does not show. Only brokers with a replica that is
+     * not in service are queried. The replicas of a broker that does not respond count as lagging.
      */
     public ClusterImage withOfflineReplicas(ClusterImage image) {
         SetMultimap<Integer, PartitionId> suspects = HashMultimap.create();
@@ -287,7 +293,10 @@ public final class OperatedCluster implements AutoCloseable {
         return failure.getCause() instanceof ZkUnreachableException;
     }
 
-    /** The messages of the session name the keys of a node, which a command does not have. */
+    /**
+     * Rewords a failure for a command. The session's own messages name broker configuration keys, which a command does
+     * not have.
+     */
     private RuntimeException explained(RuntimeException thrown) {
         return explained(session.settings().connect(), thrown);
     }

@@ -40,7 +40,7 @@ public final class PlanWatch {
         return follow(ChronoUnit.FOREVER.getDuration());
     }
 
-    /** As {@link #follow()}, but the plan in the report has not ended if the time has run out. */
+    /** Like {@link #follow()}, but returns after the timeout even if the plan has not ended. */
     public PlanReport follow(Duration timeout) {
         return PlanReport.read(
                 cluster,
@@ -80,7 +80,10 @@ public final class PlanWatch {
                         + " was replaced or removed before its result was read; see \"regent replicas status\""));
     }
 
-    /** An obstacle is shown once, and only if two reads in a row have it: during a failover, some last for a moment. */
+    /**
+     * An obstacle is shown once, and only if two reads in a row have it: during a failover, some obstacles last only
+     * for a moment.
+     */
     private void show(PlanReport report) {
         List<String> obstacles = report.obstacles();
         if (progress.isDue()) {

@@ -28,12 +28,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What is left to do of a file in a cluster as it is. Pure.
+ * The part of a plan file that remains to be done in the current cluster. Pure.
  *
- * @param moves those to store, sorted
+ * @param moves the moves to store, sorted
  * @param inPlace how many entries have their replicas already
- * @param waiting those of the moves that cannot begin yet
- * @param staying the partitions that a broker which the file drains still has after these moves
+ * @param waiting the moves that cannot begin yet
+ * @param staying the partitions that remain on a drained broker after these moves
  */
 record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obstacle> waiting, List<Obstacle> staying) {
     record Obstacle(PartitionId partition, String reason) {}
@@ -69,8 +69,8 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
     }
 
     /**
-     * Adds a move for each running one of the replaced plan that the file leaves out, since it would otherwise copy without a throttle. A stuck
-     * one is reverted, and any other continues. One that cannot be reverted is listed as skipped.
+     * Takes over the replaced plan's running moves that the file omits, because they would otherwise copy without a
+     * throttle. Stuck moves are reverted and the others continue. A move that cannot be reverted is listed as skipped.
      */
     Approval replacing(List<Move> unsettled, ClusterImage image) {
         SortedMap<PartitionId, Move> all = new TreeMap<>(Maps.uniqueIndex(moves, Move::partition));
@@ -99,7 +99,7 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
     }
 
     /**
-     * For a cluster in which the brokers' {@code min.insync.replicas} is unknown.
+     * Guards against unsafe moves when the brokers' {@code min.insync.replicas} is unknown.
      *
      * @param gap what could not be read, and why
      * @throws CommandFailure if a move lowers the number of replicas of a topic that has no such setting of its own
@@ -116,7 +116,7 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
         }
     }
 
-    /** Such as those of a topic that was created after the plan. */
+    /** Finds the partitions that would remain on a drained broker, such as those of a topic created after the plan. */
     private static List<Obstacle> staying(List<Move> moves, Set<Integer> drain, ClusterImage image) {
         if (drain.isEmpty()) {
             return List.of();
@@ -132,7 +132,7 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
         return staying;
     }
 
-    /** What a file of Kafka's does not say is taken from the cluster. */
+    /** Builds the move for an entry. Fields that Kafka's file format lacks are taken from the cluster. */
     private static Move move(Reassignment.Entry entry, Assignment present, ClusterImage image) {
         TopicId id = entry.topicId().isPresent()
                 ? entry.topicId()
@@ -152,7 +152,7 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
         }
     }
 
-    /** Such a move would wait for ever. */
+    /** Rejects a move to a broker that the same file drains, because that move would wait forever. */
     private static void requireNoCopyToDrained(Move move, Set<Integer> drain, Place place) {
         Replicas drained = move.added().filter(drain::contains);
         if (!drained.isEmpty()) {

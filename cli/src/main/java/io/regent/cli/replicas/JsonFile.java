@@ -33,7 +33,7 @@ final class JsonFile {
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .build();
-    /** More than a parser reads beyond the end of its object. */
+    /** The size of the pushback buffer, which exceeds what a parser reads beyond the end of its object. */
     private static final int PUSHBACK_CHARS = 16 * 1024;
     /** Kafka's tools print a few lines. The limit ends the search in an input that is something else. */
     private static final int MAX_TEXT_CHARS = 1024 * 1024;
@@ -47,7 +47,7 @@ final class JsonFile {
     private int column;
 
     interface Parser<T> {
-        /** Reads the object at which the input stands. */
+        /** Reads the object at the input's current position. */
         T parse(JsonInput json) throws IOException;
     }
 

@@ -79,7 +79,7 @@ final class PlanCommand implements Callable<Integer> {
         }
     }
 
-    /** Found before planning, which may take a while. */
+    /** Returns why {@code --out} is unusable. This is checked first, because planning is slow. */
     private Optional<String> outFault() {
         if (out.equals(JsonFile.STANDARD_INPUT)) {
             return Optional.of("standard output has the report; give a file");

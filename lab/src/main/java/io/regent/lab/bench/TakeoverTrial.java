@@ -61,7 +61,7 @@ record TakeoverTrial(TestBed bed, Samples samples) {
         killController(Figure.STANDBY_CONTROLLER, Figure.STANDBY_ALL_SENT, null);
     }
 
-    /** @param minLeaderEpochs by partition: states of an older leader epoch do not count; null if any counts */
+    /** @param minLeaderEpochs by partition: states of an older leader epoch do not count; null to accept every epoch */
     void killController(Figure untilController, Figure untilAllSent, int[] minLeaderEpochs) {
         NodeName victim = bed.controller();
         Announcement received = new Announcement(bed.controllerEpoch() + 1, minLeaderEpochs);

@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
             CompareGroupsCommand.class
         })
 public final class CompareCommand implements Callable<Integer> {
-    /** A working day on two cores. */
+    /** This many rounds take a working day on two cores. */
     private static final int MAX_ROUNDS = 100;
 
     @Mixin
@@ -84,7 +84,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    /** Options before a subcommand would be those of this command, and have no effect. */
+    /** Rejects options before a subcommand, because they would apply to the parent command and have no effect. */
     static final class SubcommandFirst implements IParameterPreprocessor {
         @Override
         public boolean preprocess(Stack<String> words, CommandSpec command, ArgSpec none, Map<String, Object> info) {
@@ -155,7 +155,8 @@ public final class CompareCommand implements Callable<Integer> {
                 trials.stream().flatMap(trial -> trial.tasks().stream()).toList());
         long startedNanos = System.nanoTime();
         List<SystemResult> results = new ArrayList<>();
-        // Ctrl-C ends the running cluster. That is no result, and no further one must start.
+        // Ctrl-C ends the running cluster. The interrupted trial must not count as a result, and no further trial may
+        // start.
         try (CleanUp ctrlC = new CleanUp("compare-end", () -> {})) {
             int tasks = 0;
             for (SystemTrial trial : trials) {

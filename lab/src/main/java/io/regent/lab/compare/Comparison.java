@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /**
  * The results of all systems, and the tables that compare them. Pure.
  *
- * @param rounds of each scenario
+ * @param rounds the number of rounds of each scenario
  */
 record Comparison(List<SystemResult> systems, List<Scenario> scenarios, int rounds) {
 

@@ -47,7 +47,7 @@ public final class Drill {
     /** How long the consumer group may take to reach the end of the log after the last write. */
     private static final long CATCH_UP_MS = 30_000;
 
-    /** A pause after each fault, so that each gap between writes belongs to one of them. */
+    /** A pause after each fault, so that each gap between writes belongs to a single fault. */
     private static final long QUIET_MS = 1_000;
 
     /** How long Ctrl-C waits for the clients to close. */

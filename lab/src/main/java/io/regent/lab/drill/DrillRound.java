@@ -58,7 +58,7 @@ final class DrillRound implements Scene {
     private Optional<DrainOutcome> drain = Optional.empty();
 
     /**
-     * @param number of the round within its step, from 1 on
+     * @param number the round's number within its step, starting at 1
      * @param before the cluster before the fault
      * @param rules how soon the cluster notices failures
      */
@@ -220,7 +220,7 @@ final class DrillRound implements Scene {
         if (marks == null) {
             return;
         }
-        // The ledger comes first, since the detector trusts it as soon as it sees the mark.
+        // Update the ledger first, because the recovery detector trusts the ledger as soon as the mark appears.
         if (step.fault().effect() == Effect.DEATH) {
             context.ledger().died(nanos);
         }

@@ -54,14 +54,15 @@ public record KafkaClients(String bootstrap, ClientSettings connection) {
     /**
      * Waits for the result of an admin request.
      *
-     * @param action completes "cannot ...", for example "move replicas"
+     * @param action what is attempted, as a phrase that follows "cannot" in the error message, for example "move
+     *     replicas"
      * @throws CommandFailure if the request fails or times out
      */
     public static <T> T await(KafkaFuture<T> future, String action) {
         return await(future, action, Duration.ofSeconds(ADMIN_TIMEOUT_S));
     }
 
-    /** The same, for a request that may take longer. */
+    /** Waits for the result of an admin request, with the given timeout. */
     public static <T> T await(KafkaFuture<T> future, String action, Duration timeout) {
         try {
             return future.get(timeout.toSeconds(), TimeUnit.SECONDS);

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * <p>One thread. It only reads the cluster's own files.
  */
 final class ClusterCopy {
-    /** Above the id of every local broker. */
+    /** Controller ids start above the id of every local broker. */
     private static final int FIRST_CONTROLLER_ID = 3001;
 
     private static final Pattern PORT = Pattern.compile("(?<=:)\\d{1,5}(?=\\s*(,|$))");

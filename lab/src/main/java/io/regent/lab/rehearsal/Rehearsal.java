@@ -18,13 +18,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs the steps of {@code regent migrate} on a copy of a local cluster, and starts Kafka 4 on the result. The steps use the cluster's own
- * ZooKeeper, to which they never write. Its brokers are started again in any case, also after Ctrl-C.
+ * Runs the steps of {@code regent migrate} on a copy of a local cluster, and starts Kafka 4 on the result. The steps
+ * use the cluster's own ZooKeeper, to which they never write. The cluster's brokers are started again in any case, also
+ * after Ctrl-C.
  *
  * <p>One thread. {@link #close} ends Kafka's nodes.
  */
 final class Rehearsal implements AutoCloseable {
-    /** Enough for six JVMs that start together on a busy machine with two cores. */
+    /** This timeout is enough for six JVMs that start together on a busy machine with two cores. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     /**

@@ -3,9 +3,10 @@ package io.regent.lab.report;
 import java.util.List;
 
 /**
- * The results of a command. Commands build it; {@link TextRenderer}, {@link HtmlRenderer} and {@link JsonRenderer} write it.
+ * The results of a command. Commands build it; {@link TextRenderer}, {@link HtmlRenderer} and {@link JsonRenderer}
+ * write it.
  *
- * @param title of the HTML page
+ * @param title the title of the HTML page
  * @param blocks the content of the text and of the page
  * @param data the content of the JSON file: {@link Fields}, or a list of them. Scripts depend on its keys.
  */

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * Figures of one or several systems. The first cell of each row is its label.
  *
- * @param headings of the columns; empty for a table of one system
+ * @param headings the column headings; empty for a table of one system
  */
 public record Table(List<String> headings, List<List<Cell>> rows) implements Block {
 
@@ -20,12 +20,12 @@ public record Table(List<String> headings, List<List<Cell>> rows) implements Blo
         OTHER_SYSTEM
     }
 
-    /** Labels and values. */
+    /** Builds a table of labels and values for one system. */
     public static <S> Table of(S system, List<Row<S>> rows) {
         return new Table(List.of(), cells(List.of(system), rows));
     }
 
-    /** A column for each system. */
+    /** Builds a table with a column for each system. */
     public static <S> Table of(String heading, List<S> systems, Function<S, String> name, List<Row<S>> rows) {
         return new Table(
                 Stream.concat(Stream.of(heading), systems.stream().map(name)).toList(), cells(systems, rows));

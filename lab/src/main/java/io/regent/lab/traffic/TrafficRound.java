@@ -31,7 +31,7 @@ final class TrafficRound implements AutoCloseable {
     private static final Duration TRANSACTION = Duration.ofMillis(100);
     private static final Duration POLL_TIMEOUT = Duration.ofMinutes(1);
 
-    /** Small enough that a transaction's commit does not wait long for the records before it. */
+    /** The buffer is small enough that a transaction's commit does not wait long for the records before it. */
     private static final int PRODUCER_BUFFER_BYTES = 2 << 20;
 
     private final KafkaClients clients;
@@ -51,7 +51,7 @@ final class TrafficRound implements AutoCloseable {
         this.admin = clients.admin(Map.of());
     }
 
-    /** Leaves out what the brokers do not support. */
+    /** Measures the figures, omitting those that the brokers do not support. */
     Map<TrafficFigure, Long> measure(int replicas) throws ExecutionException, InterruptedException {
         admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) replicas)))
                 .all()
@@ -120,7 +120,7 @@ final class TrafficRound implements AutoCloseable {
         }
     }
 
-    /** Writes as fast as the brokers take it, and returns the number of records when all are acknowledged. */
+    /** Writes as fast as the brokers accept records, and returns the number of records when all are acknowledged. */
     private long produce(Producer<byte[], byte[]> producer, Duration time) throws ExecutionException {
         AtomicReference<Exception> failure = new AtomicReference<>();
         long records = 0;
@@ -145,7 +145,10 @@ final class TrafficRound implements AutoCloseable {
         }
     }
 
-    /** Repeats an action for the round's duration. Sorted, and never empty. */
+    /**
+     * Repeats an action for the round's duration. Returns the sorted durations of the runs, of which there is at least
+     * one.
+     */
     private long[] microsOfEach(Runnable action) {
         LongStream.Builder micros = LongStream.builder();
         long startNanos = System.nanoTime();

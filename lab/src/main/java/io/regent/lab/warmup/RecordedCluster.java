@@ -27,10 +27,10 @@ import java.util.function.Consumer;
 import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 
 /**
- * A local cluster whose ZooKeeper and one of whose two brokers run in this JVM, which records what they do. The other broker is a
- * process of its own: the recorded one has to observe a killed process.
+ * A local cluster whose ZooKeeper and one of whose two brokers run in this JVM, which records what they do. The other
+ * broker is a process of its own: the recorded broker has to observe a killed process.
  *
- * <p>As {@link ClusterUnderTest} says. The ZooKeeper ends with this JVM.
+ * <p>The threading rules are those of {@link ClusterUnderTest}. The ZooKeeper ends with this JVM.
  */
 final class RecordedCluster implements ClusterUnderTest {
     static final int BROKERS = 2;
@@ -49,10 +49,10 @@ final class RecordedCluster implements ClusterUnderTest {
     }
 
     /**
-     * Starts it in an empty directory and waits until all of it serves.
+     * Starts the cluster in an empty directory and waits until all nodes serve.
      *
      * @param zooKeeper runs a ZooKeeper with this properties file, and returns when it ends
-     * @throws CommandFailure when it does not start
+     * @throws CommandFailure when the cluster does not start
      */
     static RecordedCluster start(Path directory, Consumer<Path> zooKeeper) throws IOException {
         List<Integer> ports = FreePorts.free(1 + BROKERS);

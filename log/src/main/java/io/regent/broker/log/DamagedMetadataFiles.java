@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Removes a leader-epoch-checkpoint or partition.metadata that cannot be parsed, before the log is opened. Kafka's
- * classes would treat it as a disk failure, and take all other logs there offline. Both can be restored. Stateless.
+ * classes would treat such a file as a disk failure, and take all other logs of the log directory offline. Both files
+ * can be restored. Stateless.
  */
 final class DamagedMetadataFiles {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedMetadataFiles.class);
@@ -31,7 +32,7 @@ final class DamagedMetadataFiles {
         });
     }
 
-    /** The controller sends the topic id again. */
+    /** Deletes an unreadable partition.metadata. That is safe because the controller sends the topic id again. */
     static void dropUnreadableTopicId(File dir) throws IOException {
         File file = PartitionMetadataFile.newFile(dir);
         dropUnreadable(file, failures -> new PartitionMetadataFile(file, failures).read());

@@ -11,13 +11,12 @@ import org.apache.kafka.storage.internals.log.LogSegments;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 
 /**
- * Searches the log for a batch that a producer sends again, and that producer state, which keeps the last five, has
- * dropped.
+ * Searches the log for a retried batch that is no longer in the producer state, which keeps only the last five batches.
  *
- * <p>A producer has up to five requests in flight to each broker. After a change of leaders, the new one may have
- * acknowledged five newer batches while the producer still waits for the old leader's response to older ones, which the
- * new leader has too. Retries of those would be out of order until {@code delivery.timeout.ms} has passed. Called under
- * the partition log's lock.
+ * <p>A producer has up to five requests in flight to each broker. After a change of leaders, the new leader may have
+ * acknowledged five newer batches while the producer still waits for the old leader's response to older batches, which
+ * the new leader has too. Retries of those would be out of order until {@code delivery.timeout.ms} has passed. Called
+ * under the partition log's lock.
  */
 final class DuplicateSearch {
     /** How many offsets to search, below the batches in producer state. */

@@ -11,15 +11,18 @@ import org.apache.kafka.storage.internals.log.EpochEntry;
  * Writes a log's leader-epoch-checkpoint in the background. Otherwise a broker that becomes leader of a thousand
  * partitions would wait for a thousand disk flushes before it serves the first.
  *
- * <p>A crash loses only epochs that are not needed: those of records above the recovery point, which recovery reads
- * from the records again, and those without a record, of which no follower can have one. Therefore the recovery point
- * moves only after {@link #flushPending}. The file may also still have epochs that a truncation removed. They begin at or above the
+ * <p>A crash loses only epochs that are not needed. Recovery rebuilds the epochs above the recovery point from the
+ * records, and an epoch without records cannot have been replicated. Therefore the recovery point moves only after
+ * {@link #flushPending}. The file may also still have epochs that a truncation removed. They begin at or above the
  * recovery point, where recovery trusts only the records.
  *
  * <p>Any thread may call it; it never writes an older list over a newer one.
  */
 final class EpochCheckpoint extends LeaderEpochCheckpointFile {
-    /** A broker that becomes leader of many partitions is busy just then, and more epochs may follow soon. */
+    /**
+     * The write is delayed because a broker that has just become leader of many partitions is busy, and more epochs may
+     * follow.
+     */
     static final long DELAY_MS = 1_000;
 
     private final LogEnvironment environment;
@@ -27,7 +30,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     private final String taskName;
     private final Object writing = new Object();
 
-    // Guarded by writing: the file moves with its directory.
+    // Guarded by the lock "writing", because the field is replaced when the log's directory is renamed.
     private LeaderEpochCheckpointFile target;
 
     private List<EpochEntry> pending;
@@ -42,7 +45,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         this.target = new LeaderEpochCheckpointFile(newFile(dir), environment.failures());
     }
 
-    /** Schedules a write of this list, in place of one that still waits. */
+    /** Schedules a write of these epochs, replacing any pending list. */
     @Override
     public void write(Collection<EpochEntry> epochs) {
         synchronized (this) {
@@ -70,7 +73,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     }
 
     /**
-     * Writes the list that waits, if any, and returns when it is on disk.
+     * Writes the pending list of epochs, if any, and returns when it is on disk.
      *
      * @throws org.apache.kafka.common.errors.KafkaStorageException when the disk fails
      */
@@ -88,7 +91,10 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         }
     }
 
-    /** Renames the directory while nothing is written, and continues in the new one, also after {@link #abandon}. */
+    /**
+     * Renames the directory while no write is in progress. Later writes go to the new directory, even after
+     * {@link #abandon}.
+     */
     void move(LogEnvironment.DiskTask rename, File newDir) throws IOException {
         synchronized (writing) {
             rename.run();

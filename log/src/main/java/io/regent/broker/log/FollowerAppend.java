@@ -16,7 +16,7 @@ public final class FollowerAppend {
      *
      * @param newestEpoch the append stops before the first batch of a newer leader epoch
      * @param restartAt empties the log, so that it begins at the offset given
-     * @throws UnexpectedAppendOffsetException when they begin below the end of a log that is not empty
+     * @throws UnexpectedAppendOffsetException when the records begin below the end of a log that is not empty
      */
     public static LogAppendInfo append(
             PartitionLog log, MemoryRecords records, int newestEpoch, LongConsumer restartAt) {

@@ -124,7 +124,10 @@ final class LogAppender {
         return append(stamped, origin, guard, nowMs);
     }
 
-    /** With Kafka's validator, which converts and recompresses as needed, and words every refusal. */
+    /**
+     * Validates and stamps the records with Kafka's validator, which converts and recompresses them as needed and
+     * supplies the error messages.
+     */
     private CheckedRecords validateAndStamp(
             MemoryRecords records, LogAppendInfo info, LogConfig config, int leaderEpoch, AppendOrigin origin) {
         PrimitiveRef.LongRef offset = PrimitiveRef.ofLong(store.endOffset());
@@ -201,9 +204,8 @@ final class LogAppender {
     LogAppendInfo asFollower(CheckedRecords checked, long nowMs) throws IOException {
         store.requireOpen();
         LogAppendInfo info = checked.info();
-        // The first offset of a batch before v2 is known only by decompressing it. It is needed for an empty log, whose
-        // start
-        // may be within the batch: a segment must hold no offset below its own.
+        // The first offset of a batch before v2 is known only by decompressing it. That offset is needed for an empty
+        // log, whose start may be within the batch: a segment must hold no offset below its base offset.
         boolean mayOverlap = info.firstOrLastOffsetOfFirstBatch() < store.endOffset()
                 || store.endOffset() == watermarks.logStartOffset();
         long first = mayOverlap ? checked.first().baseOffset() : info.firstOrLastOffsetOfFirstBatch();
@@ -248,7 +250,7 @@ final class LogAppender {
 
     /**
      * Writes the records and their index entries. The log end moves afterwards, so nobody reads them before that. After
-     * a failure nothing of them may stay, or the next records would get offsets that the file has already.
+     * a failure no part of the records may remain, or the next records would get offsets that the file has already.
      *
      * @throws IOException also after an Error, as the state of the files and their indexes is unknown then
      */
@@ -281,14 +283,14 @@ final class LogAppender {
         RollParams params = new RollParams(
                 config.maxSegmentMs(), config.segmentSize, info.maxTimestamp(), info.lastOffset(), bytes, nowMs);
         LogSegment active = store.active();
-        // The segment itself looks for room for one entry, which is all that one batch needs.
+        // shouldRoll checks that the indexes have room for one entry, which is enough only for a single batch.
         if (!active.shouldRoll(params)
                 && (checked.batchCount() == 1
                         || hasIndexRoom(active, IndexRoom.entriesFor(bytes, store.smallestIndexInterval())))) {
             return active;
         }
-        // Formats before v2 do not have the first offset. This is a lower bound of it, near enough to the last offset
-        // for an index.
+        // Formats before v2 do not store the first offset. Use a lower bound that is close enough to the last offset to
+        // fit the index.
         long first = info.firstOffset() == BatchChecks.UNKNOWN_OFFSET
                 ? info.lastOffset() - Integer.MAX_VALUE
                 : info.firstOffset();
@@ -298,7 +300,7 @@ final class LogAppender {
     private static boolean hasIndexRoom(LogSegment segment, long entries) throws IOException {
         OffsetIndex offsets = segment.offsetIndex();
         TimeIndex times = segment.timeIndex();
-        // A time index keeps its last entry for the roll.
+        // A time index reserves its last entry for the moment when the segment is rolled.
         return offsets.maxEntries() - offsets.entries() >= entries && times.maxEntries() - times.entries() > entries;
     }
 
@@ -315,8 +317,8 @@ final class LogAppender {
             if (batch.magic() >= RecordBatch.MAGIC_VALUE_V2) {
                 epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
             } else if (epochs.nonEmpty()) {
-                // Records without an epoch would count as records of the previous one. Without known epochs, followers
-                // truncate to the high watermark.
+                // Records without an epoch would count as records of the previous epoch. Without known epochs,
+                // followers truncate to the high watermark.
                 epochs.clearAndFlush();
             }
         }
@@ -328,7 +330,8 @@ final class LogAppender {
             if (update.startedTransactions().isEmpty()) {
                 producers.update(update);
             } else {
-                // Before the log end moves: from then on the high watermark may pass the transaction's start.
+                // Register the transaction before the log end moves, because from then on the high watermark may pass
+                // the transaction's start.
                 watermarks.changeTransactions(() -> producers.update(update));
             }
         }
@@ -336,7 +339,8 @@ final class LogAppender {
             segment.updateTxnIndex(transaction, producers.lastStableOffset(transaction));
             watermarks.changeTransactions(() -> producers.completeTxn(transaction));
         }
-        // Also when no producer wrote: a snapshot must be named after the offset that it covers.
+        // Advance the offset even if no batch had a producer id, because a snapshot is named after the offset that it
+        // covers.
         producers.updateMapEndOffset(lastOffset + 1);
     }
 }

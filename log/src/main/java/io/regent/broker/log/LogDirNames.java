@@ -44,7 +44,7 @@ public final class LogDirNames {
         return outOfUse(topicPartition, DELETE_SUFFIX);
     }
 
-    /** A new name for a log that is kept though no partition uses it, shortened likewise. */
+    /** A new name for a log that is kept although no partition uses it. A long topic name is shortened. */
     static String forStray(TopicPartition topicPartition) {
         return outOfUse(topicPartition, STRAY_SUFFIX);
     }
@@ -58,7 +58,8 @@ public final class LogDirNames {
     /**
      * A new name for a copy that will replace its log.
      *
-     * @throws InvalidTopicException when it would be too long: it cannot be shortened, since a restart reads it back
+     * @throws InvalidTopicException when the name would be too long. The topic cannot be shortened, because a restart
+     *     parses the name
      */
     public static String forFuture(TopicPartition topicPartition) {
         String name = topicPartition.topic() + tail(topicPartition, FUTURE_SUFFIX);

@@ -27,7 +27,7 @@ public record LogEnvironment(
         LogValidator.MetricsRecorder refusals,
         TailCache tails) {
 
-    /** With a cache of its own. */
+    /** Creates an environment with a new {@link TailCache}. */
     public LogEnvironment(
             Time time,
             Scheduler scheduler,
@@ -61,7 +61,7 @@ public record LogEnvironment(
             throw new KafkaStorageException(
                     "Log directory " + logDir + " is offline after an earlier disk error; failed while " + what.get());
         }
-        // An interrupt would close the file that this thread uses, for all threads. So it is deferred.
+        // An interrupt would close the file that this thread uses, for all threads. So the interrupt is deferred.
         boolean interrupted = Thread.interrupted();
         try {
             return work.run();
@@ -76,7 +76,7 @@ public record LogEnvironment(
         }
     }
 
-    /** Takes a log directory offline, unless it is. */
+    /** Takes a log directory offline, unless it is offline already. */
     public void diskFailed(String logDir, String message, Throwable failure) {
         IOException cause = failure instanceof IOException known ? known : new IOException(failure);
         failures.maybeAddOfflineLogDir(logDir, message, cause);
@@ -107,7 +107,7 @@ public record LogEnvironment(
 
     /** Runs a task in the background, after {@code delayMs}; the scheduler logs what it throws. */
     @SuppressWarnings("FutureReturnValueIgnored")
-    public // Nobody waits for it, and it is never cancelled.
+    public // Nobody waits for the task or cancels it.
     void later(String name, Runnable task, long delayMs) {
         scheduler.scheduleOnce(name, task, delayMs);
     }

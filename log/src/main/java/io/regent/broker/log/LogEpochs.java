@@ -83,21 +83,21 @@ final class LogEpochs extends LeaderEpochFileCache {
         checkpoint.write(epochEntries());
     }
 
-    /** Takes over the epochs of another log. */
+    /** Replaces this log's epochs with those of another log. */
     void copyFrom(LogEpochs other) {
         clear();
         checkpoint.write(other.epochEntries());
         assign(other.epochEntries());
     }
 
-    /** Writes nothing any more: see {@link EpochCheckpoint#abandon}. */
+    /** Stops all writes of the checkpoint file. See {@link EpochCheckpoint#abandon}. */
     void abandon() {
         checkpoint.abandon();
     }
 
     /**
-     * Kafka's cache passes a truncated list to the checkpoint in a scheduled task. The checkpoint defers its writes itself, and must
-     * have the list before the next {@link #flushPending}.
+     * Runs tasks immediately. Kafka's cache passes a truncated list to the checkpoint in a scheduled task. The
+     * checkpoint defers its writes itself, and must have the list before the next {@link #flushPending}.
      */
     private static final class AtOnce implements Scheduler {
         @Override

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * above the recovery point after an unclean shutdown.
  */
 public final class LogLoader {
-    /** A segment is split at most this often before loading fails: one split repairs one segment. */
+    /** The maximum number of splits before loading fails. Each split repairs one segment. */
     private static final int MAX_SPLITS = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
@@ -68,7 +68,7 @@ public final class LogLoader {
     public record Checkpoints(boolean clean, long logStartOffset, long recoveryPoint) {
         public static final Checkpoints NEW_LOG = new Checkpoints(true, 0L, 0L);
 
-        /** The same, but all records are recovered. */
+        /** Returns a copy that makes the loader recover all records. */
         Checkpoints withFullRecovery() {
             return new Checkpoints(false, logStartOffset, 0L);
         }
@@ -99,7 +99,7 @@ public final class LogLoader {
         return openAndReport(dir, config, origin, environment, topicId).log();
     }
 
-    /** As {@link #open}, and reports whether that cost records. */
+    /** Like {@link #open}, but also reports whether recovery removed records. */
     public static Opened openAndReport(
             File dir, LogConfig config, Checkpoints origin, LogEnvironment environment, Optional<Uuid> topicId)
             throws IOException {
@@ -116,7 +116,8 @@ public final class LogLoader {
     private SegmentStore.LoadedLog load() throws IOException {
         new InterruptedSwaps(dir, config, environment.time()).finishOrUndo();
         if (!origin.clean()) {
-            // A truncation may have removed these before the crash. Recovery reads those that exist from the records.
+            // A truncation before the crash may have removed the epochs above the recovery point. Recovery rebuilds the
+            // valid epochs from the records.
             epochs.truncateFromEndAsyncFlush(origin.recoveryPoint());
         }
         splittingOverflows(() -> {
@@ -138,8 +139,8 @@ public final class LogLoader {
                     config.preallocate));
         }
         LogSegment active = segments.activeSegment();
-        // A loaded index file has no room left; the active one must take entries, and keep those it has if the limit
-        // was lowered.
+        // A loaded index has no free space. Resize the active segment's indexes, but never below their contents, as the
+        // limit may have been lowered.
         active.offsetIndex()
                 .resize(Math.max(config.maxIndexSize, active.offsetIndex().sizeInBytes()));
         active.timeIndex()
@@ -151,7 +152,7 @@ public final class LogLoader {
                 origin.logStartOffset(), segments.firstSegmentBaseOffset().orElseThrow());
         epochs.truncateFromEndAsyncFlush(end);
         epochs.truncateFromStartAsyncFlush(origin.logStartOffset());
-        // Recovery used producer state of its own and may have replaced snapshot files under this one.
+        // Recovery used a separate producer state, and may have replaced snapshot files since this state listed them.
         producers.removeStraySnapshots(segments.baseOffsets());
         new ProducerStateLoader(segments, environment.time()).rebuild(producers, logStart, end, origin.clean());
         return new SegmentStore.LoadedLog(
@@ -174,7 +175,7 @@ public final class LogLoader {
         throw new IOException("More than " + MAX_SPLITS + " segments of " + dir + " overflow their indexes");
     }
 
-    /** In ascending order: a segment's transactions may depend on the ones before. */
+    /** Opens the segments in ascending order, because a segment's transactions may depend on earlier segments. */
     private void openSegments() throws IOException {
         File[] found = dir.listFiles(File::isFile);
         if (found == null) {
@@ -201,7 +202,8 @@ public final class LogLoader {
         boolean timeIndexIsNew = !LogFileUtils.timeIndexFile(dir, baseOffset).exists();
         LogSegment segment = SegmentOpener.existing(dir, baseOffset, config, environment.time());
         if (!origin.clean() && baseOffset >= origin.recoveryPoint()) {
-            // Its indexes are rebuilt in any case, and its epochs must be read after those of the segments before.
+            // This segment is recovered later in any case, and its epochs must be read after those of the earlier
+            // segments.
             segments.add(segment);
             return;
         }
@@ -226,10 +228,10 @@ public final class LogLoader {
         new ProducerStateLoader(segments, environment.time())
                 .rebuild(scratch, origin.logStartOffset(), segment.baseOffset(), false);
         int bytes = segment.recover(scratch, Optional.of(epochs));
-        // Lets it forget the transactions that have ended.
+        // Let the producer state drop the completed transactions.
         scratch.onHighWatermarkUpdated(Long.MAX_VALUE);
-        // So that nothing needs to read this segment again. Not flushed: an incomplete snapshot is detected by its
-        // checksum.
+        // The snapshot saves reading this segment again. No flush is needed, because the checksum reveals an incomplete
+        // snapshot.
         Optional<File> unused = scratch.takeSnapshot(false);
         truncatedBytes.merge(segment.baseOffset(), bytes, Math::max);
         truncated |= bytes > 0;

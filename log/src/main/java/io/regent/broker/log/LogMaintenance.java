@@ -97,7 +97,8 @@ public final class LogMaintenance {
         synchronized (lock) {
             long end = store.endOffset();
             store.truncateBeyondEnd();
-            // Producer state that seems to be at the log end already would not be loaded again.
+            // Move the producer state past the log end, because a state that is exactly at the log end would not be
+            // reloaded.
             producers.updateMapEndOffset(end + 1);
             rebuildProducers(end);
         }
@@ -109,7 +110,7 @@ public final class LogMaintenance {
 
     boolean raiseLogStart(long offset, LogStartOffsetIncrementReason reason) {
         if (offset <= watermarks.logStartOffset()) {
-            // As after nearly every fetch of a follower.
+            // Skip the lock in this case, which follows nearly every fetch of a follower.
             store.requireOpen();
             return false;
         }
@@ -130,7 +131,11 @@ public final class LogMaintenance {
         }
     }
 
-    /** Removes the leading segments that the retention decision names. @return how many */
+    /**
+     * Deletes the oldest segments that the retention rule selects.
+     *
+     * @return the number of deleted segments
+     */
     int retire(LogRetention retention) throws IOException {
         synchronized (lock) {
             store.requireOpen();
@@ -146,7 +151,7 @@ public final class LogMaintenance {
                     .higherSegment(toDelete.getLast().baseOffset())
                     .orElseThrow()
                     .baseOffset();
-            // This comes before the files are deleted, so that nobody looks up an offset in them.
+            // Raise the log start before deleting the files, so that no reader looks up an offset in them.
             raiseLogStart(newStart, LogStartOffsetIncrementReason.SegmentDeletion);
             LOG.info("Retention rule {} deletes {} segments of {}", retention, toDelete.size(), store.topicPartition());
             store.remove(toDelete);
@@ -158,7 +163,7 @@ public final class LogMaintenance {
     /** What a truncation did. */
     public enum Truncated {
         NOTHING,
-        /** Records that were not known to be on disk. */
+        /** Only records that were not known to be on disk were removed. */
         UNFLUSHED,
         /** The recovery point moved back, and its checkpoint must follow. */
         FLUSHED
@@ -195,7 +200,7 @@ public final class LogMaintenance {
             LOG.info("Truncating {} fully; it now starts at offset {}", store.topicPartition(), offset);
             store.truncateFullyAndStartAt(offset);
             epochs.clearAndFlush();
-            // Recovery would keep the former epochs that begin below the recovery point.
+            // Flush now, or recovery after a crash would keep the old epochs that begin below the recovery point.
             epochs.flushPending();
             watermarks.changeTransactions(() -> producers.truncateFullyAndStartAt(offset));
             watermarks.moveLogStart(logStartOffset.orElse(offset));
@@ -234,7 +239,9 @@ public final class LogMaintenance {
         }
     }
 
-    /** It may have been taken by a {@link ProducerStateLoader}, which leaves it to the page cache. */
+    /**
+     * Flushes the newest producer snapshot, because {@link ProducerStateLoader} writes snapshots without flushing them.
+     */
     private void flushLatestSnapshot() throws IOException {
         OptionalLong latest = producers.latestSnapshotOffset();
         if (latest.isPresent()) {

@@ -27,7 +27,7 @@ public final class LogProducers {
         }
     }
 
-    /** How many producers it knows; takes no lock. */
+    /** The number of known producers. This method takes no lock. */
     public int count() {
         return producers.producerIdCount();
     }
@@ -40,7 +40,7 @@ public final class LogProducers {
         }
     }
 
-    /** Whether batches of the producer are missing between its last one and this one. */
+    /** Whether there is a sequence gap between the producer's last appended batch and the given batch. */
     public boolean misses(RecordBatch batch) {
         synchronized (lock) {
             return producers

@@ -30,8 +30,8 @@ final class LogReader {
     /**
      * Records from {@code startOffset} up to {@code bound}.
      *
-     * @param maxLength bytes; with {@code minOneMessage} the first batch comes whole even if it is longer
-     * @param truncations the store's count before {@code bound} was taken
+     * @param maxLength the limit in bytes; with {@code minOneMessage} the first batch comes whole even if it is longer
+     * @param truncations the store's truncation count before {@code bound} was taken
      * @throws OffsetOutOfRangeException when the offset is below the first segment or above the log end
      */
     FetchDataInfo read(
@@ -86,14 +86,14 @@ final class LogReader {
             }
             next = store.segments().higherSegment(segment.baseOffset());
             if (!store.holds(segment)) {
-                // The cleaner may have merged the segments that followed into the one that replaced this.
+                // The cleaner may have merged the following segments into this segment's replacement.
                 next = store.segments().floorSegment(startOffset).or(store.segments()::firstSegment);
             }
         }
         return empty(store.end(), includeAbortedTransactions);
     }
 
-    /** The first batch in a segment's file that reaches up to an offset or beyond; null if there is none. */
+    /** Finds the segment's first batch whose last offset is at least {@code offset}. Returns null if there is none. */
     private LogOffsetPosition locate(LogSegment segment, long offset) throws IOException {
         // The index of an older segment may have to be read from the disk too.
         announceIfOld(segment, segment.size());
@@ -120,7 +120,10 @@ final class LogReader {
         return new FetchDataInfo(at, records, length < firstBatchBytes, Optional.empty());
     }
 
-    /** Where reading must stop in this segment; -1 when the bound is below it or its position is not known. */
+    /**
+     * The position at which reading must stop in this segment, or -1 if the bound lies in an earlier segment or has no
+     * known position.
+     */
     private static int maxPosition(LogSegment segment, LogOffsetMetadata bound) {
         if (segment.baseOffset() < bound.segmentBaseOffset) {
             return segment.size();

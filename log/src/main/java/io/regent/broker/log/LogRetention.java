@@ -9,7 +9,8 @@ import org.apache.kafka.storage.internals.log.LogSegment;
 
 /**
  * Decides which of a log's oldest segments are to be deleted. Called under the partition log's lock. It deletes nothing
- * itself, and never names a segment that ends above the high watermark, so that the log start cannot pass it.
+ * itself, and never selects a segment that ends above the high watermark, so that the log start cannot pass the high
+ * watermark.
  */
 enum LogRetention {
     /** Segments wholly below the log start offset. */

@@ -30,8 +30,8 @@ public final class LogScan {
     }
 
     /**
-     * The next batches; empty at the end, also of a log whose last records were compacted away. They are valid until the
-     * next call.
+     * Returns the next batches, which are valid until the next call. The result is empty at the log end, even if
+     * compaction removed the last records.
      */
     public MemoryRecords next() throws IOException {
         PartitionLog now = log.get();

@@ -52,7 +52,7 @@ public final class LogSlice extends AbstractRecords {
     private final int position;
     private final int size;
 
-    /** @param truncations the store's count before anything else of it was read */
+    /** @param truncations the store's truncation count, read before any other state of the store */
     LogSlice(SegmentStore store, int truncations, LogSegment segment, int position, int size) {
         this.store = store;
         this.truncations = truncations;
@@ -61,7 +61,7 @@ public final class LogSlice extends AbstractRecords {
         this.size = size;
     }
 
-    /** Where it begins in the segment's file. */
+    /** The position of the slice in the segment's file. */
     public int position() {
         return position;
     }
@@ -71,7 +71,7 @@ public final class LogSlice extends AbstractRecords {
         return size;
     }
 
-    /** Makes no system call. */
+    /** Throws if a truncation has removed bytes of this slice. The check makes no system call. */
     public void requireUntruncated() throws IOException {
         if (!store.isIntact(truncations, segment, position + size)) {
             throw truncated();
@@ -109,8 +109,9 @@ public final class LogSlice extends AbstractRecords {
     }
 
     /**
-     * Waits until old records are in the page cache, so that the network thread that sends them need not wait for the disk. Passing them to /dev/null copies
-     * nothing, but still costs a fifth of sending them. So the last byte is tried first. Near the log's end that proves nothing, since an append
+     * Waits until old records are in the page cache, so that the network thread that sends them need not wait for the
+     * disk. Passing them to /dev/null copies nothing, but still costs a fifth of sending them. So a timed read of the
+     * last byte first tests whether the slice is cached. Near the log's end that test proves nothing, since an append
      * brings the last page into the cache without those before it.
      */
     public void load() {
@@ -132,7 +133,8 @@ public final class LogSlice extends AbstractRecords {
         try (FileChannel nowhere = FileChannel.open(DISCARD, StandardOpenOption.WRITE)) {
             file.transferTo(position, size, nowhere);
         } catch (IOException notLoaded) {
-            // Such as on a system without that device. Sending reads the records, and reports any lasting failure.
+            // This fails on a system without /dev/null, for example. Sending reads the records anyway, and reports any
+            // lasting failure.
         }
     }
 
@@ -150,7 +152,7 @@ public final class LogSlice extends AbstractRecords {
         } catch (IOException unavailable) {
             return Optional.empty();
         }
-        // Another file gets the name only after this segment has got a new one, has left its log, or was closed.
+        // Another file can take the name only after this segment has been renamed, removed from its log, or closed.
         if (name.equals(records.file())
                 && store.holds(segment)
                 && records.channel().isOpen()) {
@@ -160,7 +162,9 @@ public final class LogSlice extends AbstractRecords {
         return Optional.empty();
     }
 
-    /** The same range, for going through its batches. It is read from the file, and is not guarded against truncations. */
+    /**
+     * Returns this range as file records, for iterating over its batches. The result is not guarded against truncation.
+     */
     public FileRecords inFile() {
         return store.onDisk("reading", () -> segment.log().slice(position, size));
     }

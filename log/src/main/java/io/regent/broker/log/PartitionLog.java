@@ -98,7 +98,7 @@ public final class PartitionLog {
         return store.config();
     }
 
-    /** Takes effect with the next append, roll or retention check. */
+    /** Replaces the configuration. The change takes effect with the next append, roll or retention check. */
     public void updateConfig(LogConfig newConfig) {
         store.updateConfig(newConfig);
     }
@@ -153,7 +153,7 @@ public final class PartitionLog {
         return append(() -> appender.asLeader(checked, usual, leaderEpoch, origin, guard, nowMs));
     }
 
-    /** As {@link #appendAsFollower(MemoryRecords, int)}, of any leader epoch. */
+    /** Like {@link #appendAsFollower(MemoryRecords, int)}, but accepts batches of any leader epoch. */
     public LogAppendInfo appendAsFollower(MemoryRecords records) {
         return appendAsFollower(records, Integer.MAX_VALUE);
     }
@@ -177,8 +177,8 @@ public final class PartitionLog {
         synchronized (lock) {
             LogAppendInfo info = store.onDisk("appending", work);
             if (store.isFlushDue()) {
-                // Under the lock, for which the high watermark waits meanwhile: consumers get these records once they
-                // are on disk.
+                // Flush under the lock, which holds back the high watermark, so that consumers see these records only
+                // once they are on disk.
 
                 flush();
             }
@@ -187,9 +187,10 @@ public final class PartitionLog {
     }
 
     /**
-     * Records from {@code startOffset} on: a {@link LogSlice}, or empty records. A read far from the log end calls {@link Blocking#begins}.
+     * Records from {@code startOffset} on: a {@link LogSlice}, or empty records. A read far from the log end calls
+     * {@link Blocking#begins}.
      *
-     * @param maxLength bytes
+     * @param maxLength the limit in bytes
      * @param minOneMessage whether the first batch comes whole even if it is longer than {@code maxLength}
      * @throws OffsetOutOfRangeException when the offset is below the log start or beyond the log end
      */
@@ -238,7 +239,11 @@ public final class PartitionLog {
         return reader.metadataOrBare(offset);
     }
 
-    /** Sets the high watermark, held between log start and log end; it may go back. @return the offset it took */
+    /**
+     * Raises or lowers the high watermark, clamped between log start and log end.
+     *
+     * @return the new high watermark
+     */
     public long updateHighWatermark(long offset) {
         return watermarks.update(new LogOffsetMetadata(offset));
     }
@@ -256,19 +261,25 @@ public final class PartitionLog {
     /**
      * Raises the high watermark; never lowers it.
      *
-     * @return the former one, if it was raised
+     * @return the previous high watermark, if it was raised
      * @throws IllegalArgumentException when it would pass the log end
      */
     public Optional<LogOffsetMetadata> maybeIncrementHighWatermark(LogOffsetMetadata metadata) {
         return watermarks.maybeIncrement(metadata);
     }
 
-    /** Sets the one listener, which is notified of every change of the high watermark, in order. It must not block or change this log. */
+    /**
+     * Sets the one listener, which is notified of every change of the high watermark, in order. The listener must not
+     * block or change this log.
+     */
     public void setOffsetsListener(LogOffsetsListener listener) {
         watermarks.listen(listener);
     }
 
-    /** Sets the one listener that is called after the log start has moved or the log was truncated. It must not block. */
+    /**
+     * Sets the one listener that is called after the log start has moved or the log was truncated. The listener must
+     * not block.
+     */
     public void setTrimListener(Runnable listener) {
         trimListener = listener;
     }
@@ -278,7 +289,7 @@ public final class PartitionLog {
         return epochs.latestEpoch();
     }
 
-    /** The largest known epoch up to the given one, and where it ends (KIP-101, KIP-279). */
+    /** Returns the largest known epoch that is at most {@code leaderEpoch}, with its end offset (KIP-101, KIP-279). */
     public Optional<OffsetAndEpoch> endOffsetForEpoch(int leaderEpoch) {
         var found = epochs.endOffsetFor(leaderEpoch, logEndOffset());
         return found.getValue() == OffsetsForLeaderEpochResponse.UNDEFINED_EPOCH_OFFSET
@@ -286,7 +297,7 @@ public final class PartitionLog {
                 : Optional.of(new OffsetAndEpoch(found.getValue(), found.getKey()));
     }
 
-    /** Notes that a leader epoch begins at an offset, unless that is known. */
+    /** Records the start offset of a leader epoch, unless it is recorded already. */
     public void assignEpochStartOffset(int leaderEpoch, long startOffset) {
         epochs.assign(leaderEpoch, startOffset);
     }
@@ -320,10 +331,10 @@ public final class PartitionLog {
     }
 
     /**
-     * Removes segments that retention.ms, retention.bytes or the log start retire, never one at or above the high
-     * watermark.
+     * Deletes the segments that exceed retention.ms or retention.bytes or lie below the log start. Records at or above
+     * the high watermark are never deleted.
      *
-     * @return how many segments were deleted
+     * @return the number of deleted segments
      */
     public int deleteOldSegments() {
         return store.onDisk("applying retention", () -> {
@@ -355,7 +366,10 @@ public final class PartitionLog {
         return truncated;
     }
 
-    /** Empties the log, which then ends at {@code offset}. Its start may be given as a lower offset. */
+    /**
+     * Empties the log, which then ends at {@code offset}. The caller may set a lower log start with
+     * {@code logStartOffset}.
+     */
     public void truncateFullyAndStartAt(long offset, OptionalLong logStartOffset) {
         store.onDisk("emptying", () -> maintenance.truncateFullyAndStartAt(offset, logStartOffset));
         trimListener.run();
@@ -390,12 +404,15 @@ public final class PartitionLog {
         metadataFile = metadataFile();
     }
 
-    /** Not through {@link SegmentStore#onDisk}, which does not treat an error during a rename as a disk failure. */
+    /**
+     * Runs a rename. This bypasses {@link SegmentStore#onDisk}, which does not treat an error during a rename as a disk
+     * failure.
+     */
     private void rename(LogEnvironment.DiskTask task) {
         store.environment().onDisk(logDir(), () -> "renaming " + dir(), task);
     }
 
-    /** Takes over the leader epochs of a log with the same records, also epochs without records. */
+    /** Copies the leader epochs of a log that has the same records, including epochs without records. */
     public void inheritEpochs(PartitionLog other) {
         epochs.copyFrom(other.epochs);
     }
@@ -405,7 +422,7 @@ public final class PartitionLog {
         store.onDisk("deleting", maintenance::delete);
     }
 
-    /** The store beneath, for the manager and the cleaner. */
+    /** The underlying segment store, for use by the log manager and the cleaner. */
     public SegmentStore store() {
         return store;
     }
@@ -414,7 +431,7 @@ public final class PartitionLog {
         return maintenance;
     }
 
-    /** Aborted transactions that the segments in a range of offsets know of. */
+    /** The aborted transactions in the indexes of the segments that cover a range of offsets. */
     public List<AbortedTxn> abortedTransactions(long fromOffset, long upperBound) {
         return reader.abortedTransactions(logStartOffset(), fromOffset, upperBound);
     }

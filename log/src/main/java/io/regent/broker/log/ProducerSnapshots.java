@@ -10,17 +10,21 @@ import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.SnapshotFile;
 
 /**
- * Takes a snapshot of producer state each time a log has grown by {@link #EVERY_BYTES}, or by more if it has many producers. A follower that truncates reads
- * all records after the newest snapshot below the offset, and producers with acks=all wait for it. Without these
- * snapshots it might read a whole segment. Called under the partition log's lock.
+ * Takes a snapshot of producer state each time a log has grown by {@link #EVERY_BYTES}, or by more if it has many
+ * producers. A follower that truncates reads all records after the newest snapshot below the offset, and producers with
+ * acks=all wait for that follower. Without these snapshots the follower might read a whole segment. Called under the
+ * partition log's lock.
  */
 final class ProducerSnapshots {
     private static final int EVERY_BYTES = 16 * 1024 * 1024;
 
-    /** A snapshot takes 46 bytes a producer and holds up appends. This keeps it below 0.3 % of what is written. */
+    /**
+     * The log growth per producer between snapshots. A snapshot blocks appends and takes 46 bytes per producer, under
+     * 0.3 % of this amount.
+     */
     private static final long BYTES_PER_PRODUCER = 16 * 1024;
 
-    /** A truncation may go below the newest one. */
+    /** The number of snapshots to keep. One is not enough, because a truncation may go below the newest snapshot. */
     private static final int KEPT = 2;
 
     private final ProducerStateManager producers;
@@ -33,7 +37,7 @@ final class ProducerSnapshots {
         this.segments = segments;
     }
 
-    /** Called when the producer state is that of the log's end. The snapshot is left to the page cache. */
+    /** Takes a snapshot if due, without flushing it. The producer state must be at the log end. */
     void appended(int bytes) throws IOException {
         bytesSince += bytes;
         if (bytesSince < Math.max(EVERY_BYTES, producers.producerIdCount() * BYTES_PER_PRODUCER)) {

@@ -24,9 +24,10 @@ import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
 
 /**
- * Brings producer state to an offset from the newest snapshot below it and the records after that. Called while a log
- * loads, or under the partition log's lock. It never changes the log itself, nor waits for the disk: a snapshot that is
- * incomplete after a crash is detected by its checksum, and closing the log flushes the newest one.
+ * Rebuilds the producer state at an offset by loading the newest earlier snapshot and replaying the records that
+ * follow. Called while a log loads, or under the partition log's lock. It never changes the log itself, nor waits for
+ * the disk: a snapshot that is incomplete after a crash is detected by its checksum, and closing the log flushes the
+ * newest snapshot.
  */
 final class ProducerStateLoader {
     private static final int CHUNK_BYTES = 256 * 1024;
@@ -66,7 +67,10 @@ final class ProducerStateLoader {
         snapshot(producers);
     }
 
-    /** Snapshots at the last two segments and the end, so that a later truncation need not scan everything. */
+    /**
+     * The offsets at which to take snapshots: the starts of the last two segments, and the log end. A later truncation
+     * then need not scan the whole log.
+     */
     private Set<Long> snapshotOffsets(long lastOffset) {
         Set<Long> offsets = new HashSet<>();
         offsets.add(lastOffset);
@@ -99,7 +103,10 @@ final class ProducerStateLoader {
         }
     }
 
-    /** Producers may wait for this, so the file is read in large chunks, and not batch by batch. */
+    /**
+     * Replays a range of the file. Producers may be waiting, so the file is read in large chunks instead of batch by
+     * batch.
+     */
     private static void load(ProducerStateManager producers, FileRecords file, int start, int end) throws IOException {
         SegmentChunks chunks = new SegmentChunks(Math.clamp(end - start, 1, CHUNK_BYTES), bytes -> {});
         int position = start;

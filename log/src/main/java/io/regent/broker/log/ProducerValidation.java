@@ -72,7 +72,7 @@ final class ProducerValidation {
                         : Optional.empty();
                 changes.add(batch, origin, transactionStart);
                 if (batch.isTransactional()) {
-                    // The transaction is open or over now; a later one needs a verification of its own.
+                    // The transaction is open or over now; a later transaction needs a verification of its own.
                     producers.clearVerificationStateEntry(batch.producerId());
                 }
             }
@@ -150,8 +150,8 @@ final class ProducerValidation {
             return;
         }
         if (followsLast(batch)) {
-            // The lower sequence number was that of a late duplicate, which nobody retries. Kafka's check of sequence
-            // numbers would wait for it too.
+            // The lower sequence number belonged to a late duplicate, which is never retried. Clear the entry, or
+            // Kafka's sequence check would keep expecting that batch.
             producers.clearVerificationStateEntry(batch.producerId());
         } else {
             // All clients retry NOT_ENOUGH_REPLICAS, and it has no side effects. Some clients abort the

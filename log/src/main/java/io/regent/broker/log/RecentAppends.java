@@ -5,15 +5,18 @@ import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 /**
  * The part of a log that was written so recently that the page cache still has it. Immutable.
  *
- * <p>It keeps two marks, so that a reader just behind the newer one is covered by the older one.
+ * <p>There are two marks, so that the older mark still covers a reader just behind the newer mark.
  */
 record RecentAppends(Mark older, Mark newer) {
-    /** Readers that keep up are well within this time, and the system drops no pages that young unless it is out of memory. */
+    /**
+     * How long an append counts as recent. Caught-up readers lag far less, and the kernel evicts such young pages only
+     * when out of memory.
+     */
     static final long RECENT_MS = 1_000;
 
     static final RecentAppends NONE = new RecentAppends(Mark.NONE, Mark.NONE);
 
-    /** A segment's bytes from a position on count as recent until a time. */
+    /** A segment's bytes from {@code position} onward count as recent until {@code untilMs}. */
     record Mark(long segmentBaseOffset, int position, long untilMs) {
         static final Mark NONE = new Mark(-1, 0, Long.MIN_VALUE);
 

@@ -28,7 +28,7 @@ public final class SegmentChunks {
     }
 
     /**
-     * The batches from a position on, at least one.
+     * Reads at least one whole batch, starting at {@code position}.
      *
      * @throws CorruptRecordException when the file ends within a batch
      */
@@ -42,7 +42,10 @@ public final class SegmentChunks {
         return records;
     }
 
-    /** The batches from a position on; none when the file ends within the first. */
+    /**
+     * Reads whole batches, starting at {@code position}. The result has no batch if the file ends within the first
+     * batch.
+     */
     MemoryRecords readWhole(FileRecords file, int position) throws IOException {
         MemoryRecords records = fill(file, position);
         Integer size = records.firstBatchSize();
@@ -55,7 +58,7 @@ public final class SegmentChunks {
     }
 
     private MemoryRecords fill(FileRecords file, int position) throws IOException {
-        // A preallocated file continues with zeros.
+        // Read no further than the records, because a preallocated file continues with zeros.
         buffer.clear().limit(Math.min(buffer.capacity(), file.sizeInBytes() - position));
         file.readInto(buffer, position);
         throttle.accept(buffer.limit());

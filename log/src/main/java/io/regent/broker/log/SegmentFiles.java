@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * the partition log's lock, or own the directory alone while it loads. It never decides what to delete.
  *
  * <p>A file is renamed to {@code .deleted} at once and removed later, so that a fetch in flight can finish. New files
- * are written as {@code .cleaned}, complete ones become {@code .swap}, and lose the suffix once what they replace is
- * marked deleted; loading finishes a swap that was interrupted.
+ * are written as {@code .cleaned} and renamed to {@code .swap} when complete. They lose that suffix once the old
+ * segments are marked as deleted. Loading finishes a swap that was interrupted.
  */
 public final class SegmentFiles {
     static final String CLEANED_SUFFIX = ".cleaned";
@@ -43,7 +43,10 @@ public final class SegmentFiles {
         this.segments = segments;
     }
 
-    /** What a split changed: the segment it removed, if none of the new ones has its base offset. */
+    /**
+     * The segments that a split removed and added. The original counts as removed only if no new segment has its base
+     * offset.
+     */
     record Replaced(List<LogSegment> removed, List<LogSegment> added) {}
 
     static boolean isIndexFile(File file) {
@@ -57,14 +60,17 @@ public final class SegmentFiles {
         return file.getName().endsWith(LogFileUtils.LOG_FILE_SUFFIX);
     }
 
-    /** @param sourceBytes the size of the segments whose batches it will take */
+    /** @param sourceBytes the size of the segments whose batches will be copied into the new segment */
     public static LogSegment createCleaned(File dir, LogConfig config, long baseOffset, long sourceBytes)
             throws IOException {
         LogSegment.deleteIfExists(dir, baseOffset, CLEANED_SUFFIX);
         return SegmentOpener.empty(dir, baseOffset, CLEANED_SUFFIX, config, sourceBytes);
     }
 
-    /** Marks the files deleted now and removes them after {@code delayMs}; they must have left the segment map already. */
+    /**
+     * Marks the files deleted now and removes them after {@code delayMs}. The segments must have left the segment map
+     * already.
+     */
     void deleteLater(Collection<LogSegment> toDelete, String logDir, long delayMs) throws IOException {
         List<LogSegment> files = List.copyOf(toDelete);
         markDeleted(files);
@@ -116,21 +122,22 @@ public final class SegmentFiles {
     }
 
     /**
-     * Puts complete {@code .cleaned} segments in the place of old ones.
+     * Replaces old segments with complete {@code .cleaned} segments.
      *
-     * @return the old segments whose base offset no new one has
+     * @return the old segments whose base offsets no new segment reuses
      */
     List<LogSegment> replace(List<LogSegment> fresh, List<LogSegment> old, File dir, long delayMs) throws IOException {
         List<LogSegment> added = fresh.stream()
                 .sorted(Comparator.comparingLong(LogSegment::baseOffset))
                 .toList();
         Set<Long> addedOffsets = added.stream().map(LogSegment::baseOffset).collect(Collectors.toSet());
-        // Retention may have removed some of the old ones since the caller read them.
+        // Retention may have removed some of the old segments since the caller read them.
         List<LogSegment> replaced = old.stream()
                 .filter(segment -> segments.contains(segment.baseOffset()))
                 .sorted(Comparator.comparingLong(LogSegment::baseOffset))
                 .toList();
-        // Highest offset first: a loader that finds a .cleaned file discards the .swap files at and above it.
+        // Rename the highest offset first, because a loader that finds a .cleaned file discards the .swap files at and
+        // above it.
         for (LogSegment segment : added.reversed()) {
             segment.changeFileSuffixes(CLEANED_SUFFIX, SWAP_SUFFIX);
         }

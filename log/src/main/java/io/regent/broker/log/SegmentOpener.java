@@ -12,8 +12,8 @@ import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.TransactionIndex;
 
 /**
- * Opens segments whose records are given, and cannot go to a next segment when an index is full: those found on disk, and those
- * that the cleaner writes. They may have been written under another segment.index.bytes or index.interval.bytes, so their indexes may
+ * Opens segments that cannot be rolled when an index is full: those found on disk, and those that the cleaner writes.
+ * Their records may have been written under another segment.index.bytes or index.interval.bytes, so their indexes may
  * be larger than configured. Stateless.
  */
 final class SegmentOpener {
@@ -28,7 +28,7 @@ final class SegmentOpener {
         return open(records, baseOffset, "", config, indexBytes, time);
     }
 
-    /** @param sourceBytes the size of the segments whose batches it will take */
+    /** @param sourceBytes the size of the segments whose batches will be copied into the new segment */
     static LogSegment empty(File dir, long baseOffset, String suffix, LogConfig config, long sourceBytes)
             throws IOException {
         FileRecords records = FileRecords.open(

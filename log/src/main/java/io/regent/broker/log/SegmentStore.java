@@ -23,13 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The segments of one log and where the log ends. What changes them is called under the partition log's lock; the
- * getters may be called by any thread. It never validates records and knows neither producers nor the high watermark.
+ * The segments of one log and where the log ends. Methods that change them are called under the partition log's lock;
+ * the getters may be called by any thread. The store never validates records and knows neither producers nor the high
+ * watermark.
  */
 public final class SegmentStore {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentStore.class);
 
-    /** Readers that keep up are not further behind than this. */
+    /** The distance from the log end within which caught-up readers stay. */
     private static final int NEAR_END_BYTES = 16 * 1024 * 1024;
 
     private final TopicPartition topicPartition;
@@ -106,7 +107,9 @@ public final class SegmentStore {
         config = newConfig;
     }
 
-    /** The lowest index.interval.bytes since the log was opened: a segment keeps the one that it was opened with. */
+    /**
+     * The lowest index.interval.bytes since the log was opened: a segment keeps the interval that it was opened with.
+     */
     int smallestIndexInterval() {
         return smallestIndexInterval.get();
     }
@@ -125,14 +128,17 @@ public final class SegmentStore {
     }
 
     /**
-     * Changes before and after each truncation. Records appended after one may have positions that were read, and offsets
-     * that were flushed, before it.
+     * A counter that rises before and after each truncation. Reads and flushes check it, because later appends reuse
+     * the truncated positions and offsets.
      */
     int truncations() {
         return truncations;
     }
 
-    /** Whether no truncation since the given count has touched a segment's bytes up to a position. */
+    /**
+     * Whether a segment's bytes below {@code endPosition} have survived all truncations since {@link #truncations} had
+     * the given value.
+     */
     boolean isIntact(int sinceTruncations, LogSegment segment, int endPosition) {
         return truncations == sinceTruncations
                 || truncationPoints.spare(sinceTruncations, segment.baseOffset(), endPosition);
@@ -164,7 +170,8 @@ public final class SegmentStore {
                 }
                 throw e;
             } catch (IOException e) {
-                // An index is opened by its path when it is first used, and readers take no lock.
+                // A rename can fail a read on a healthy disk: an index is opened by its path on first use, and readers
+                // take no lock.
                 if (renaming || !dir.equals(dirBefore)) {
                     throw new KafkaStorageException(
                             "The log of " + topicPartition + " was renamed during the operation", e);
@@ -181,7 +188,10 @@ public final class SegmentStore {
         });
     }
 
-    /** If so, a closed file is one that retention or compaction removed, and the disk did not fail. */
+    /**
+     * Whether the files of all current segments are open. If so, a closed file was removed by retention or compaction,
+     * and the disk did not fail.
+     */
     private boolean hasAllFilesOpen() {
         return segments.values().stream()
                 .allMatch(segment -> segment.log().channel().isOpen());
@@ -194,7 +204,7 @@ public final class SegmentStore {
         }
     }
 
-    /** Whether reads may be answered without {@link #onDisk}, which would refuse them otherwise. */
+    /** Whether the log is open and its directory online. Reads that bypass {@link #onDisk} must check this. */
     boolean isReadable() {
         return !closed && !environment.failures().hasOfflineLogDir(logDir);
     }
@@ -203,12 +213,18 @@ public final class SegmentStore {
         return tail;
     }
 
-    /** Whether all from a position on was written so recently that reading it does not wait for the disk. */
+    /**
+     * Whether the bytes from {@code position} onward were written so recently that reading them does not wait for the
+     * disk.
+     */
     boolean isRecent(LogSegment segment, int position) {
         return recent.covers(segment.baseOffset(), position, environment.time().hiResClockMs());
     }
 
-    /** Whether a position is among the last that were written, however long ago. */
+    /**
+     * Whether a position is within {@link #NEAR_END_BYTES} of the end of the active segment, regardless of when it was
+     * written.
+     */
     boolean isNearEnd(LogSegment segment, int position) {
         LogOffsetMetadata now = end;
         return segment.baseOffset() == now.segmentBaseOffset
@@ -236,7 +252,7 @@ public final class SegmentStore {
         }
     }
 
-    /** After a roll or a truncation. */
+    /** Resets the log end and the cached tail after a roll or a truncation. */
     private void restartAt(long endOffset) {
         LogSegment active = active();
         tail = new SegmentTail(environment.tails(), active);
@@ -253,7 +269,8 @@ public final class SegmentStore {
         long newOffset = Math.max(expectedNextOffset.orElse(0L), endOffset());
         LogSegment active = active();
         if (newOffset == active.baseOffset() && active.size() == 0) {
-            // An index without room for entries asks for a roll of an empty segment (KAFKA-6388): start it afresh.
+            // An index without room for entries triggers the roll of an empty segment (KAFKA-6388). Recreate the
+            // segment.
             LogSegment fresh = replaceWithEmpty(newOffset, active);
             restartAt(endOffset());
             return fresh;
@@ -287,7 +304,7 @@ public final class SegmentStore {
         return LogSegment.open(dir, baseOffset, config, environment.time(), config.initFileSize(), config.preallocate);
     }
 
-    /** Opens a new last segment before the old one goes, so that a reader always finds an active one. */
+    /** Opens a new last segment before removing the old segment, so that readers always find an active segment. */
     private LogSegment replaceWithEmpty(long newOffset, LogSegment old) throws IOException {
         if (newOffset == old.baseOffset()) {
             old.changeFileSuffixes("", LogFileUtils.DELETED_FILE_SUFFIX);
@@ -331,7 +348,10 @@ public final class SegmentStore {
         return gone;
     }
 
-    /** The point is published before the count changes, so that a reader who sees the new count finds it. */
+    /**
+     * The truncation point is published before the count changes, so that a reader who sees the new count also finds
+     * the point.
+     */
     private void beginTruncation(long segmentBaseOffset, int position) {
         TruncationPoints before = truncationPoints;
         truncationPoints = before.with(new TruncationPoints.Point(truncations + 2, segmentBaseOffset, position));
@@ -359,7 +379,8 @@ public final class SegmentStore {
             flushUnlessRemoved(segment);
         }
         if (dirty.stream().anyMatch(segment -> segment.baseOffset() >= from)) {
-            // A new file is durable once its directory is. A deletion may have renamed that meanwhile.
+            // A new file is durable only once its directory is flushed. A deletion may have renamed the directory
+            // meanwhile.
             Utils.flushDirIfExists(dir.toPath());
         }
     }
@@ -368,7 +389,8 @@ public final class SegmentStore {
         try {
             segment.flush();
         } catch (IOException | RuntimeException e) {
-            // Retention or the cleaner, which flushes what it writes, may have closed it meanwhile.
+            // Retention or the cleaner may have closed the segment meanwhile. That is harmless, because the cleaner
+            // flushes the replacement.
             if (holds(segment) || segment.log().channel().isOpen()) {
                 throw e;
             }
@@ -403,7 +425,8 @@ public final class SegmentStore {
     void close() throws IOException {
         requireOpen();
         closed = true;
-        // Closing trims a preallocated file only after its flush, and the start after a clean stop expects no zeros.
+        // Trim first: close() trims a preallocated file only after flushing, and a start after a clean shutdown expects
+        // no trailing zeros.
         active().log().trim();
         segments.close();
     }

@@ -7,14 +7,15 @@ import org.apache.kafka.common.record.Records;
 import org.apache.kafka.storage.internals.log.LogSegment;
 
 /**
- * The newest batches of a log's active segment, as far as the {@link TailCache} still has them. Appends come under the log's lock; any thread
- * may read. A roll or a truncation starts a new one, so what it knows of a position never changes.
+ * The newest batches of a log's active segment, as far as the {@link TailCache} still has them. Appends come under the
+ * log's lock; any thread may read. A roll or a truncation starts a new tail, so the batch that a tail has at a position
+ * never changes.
  */
 final class SegmentTail {
-    /** Copying a larger append costs more than its readers save. */
+    /** The largest append whose bytes are cached. Copying a larger append costs more than its readers save. */
     static final int MAX_KEPT_BYTES = 32 * 1024;
 
-    /** How far a reader looks back. Beyond that, the offset index and the file are faster. */
+    /** How many batches a reader searches backward. Beyond that, the offset index and the file are faster. */
     static final int MAX_BATCHES = 256;
 
     private final TailCache cache;
@@ -59,7 +60,10 @@ final class SegmentTail {
                 : offset + batches.getInt(index + DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET);
     }
 
-    /** The first batch that reaches up to an offset below the log end, or beyond it. Null if it is not known here. */
+    /**
+     * Finds the first batch whose last offset is at least {@code offset}, which must be below the log end. Returns null
+     * if that batch is not cached.
+     */
     TailCache.Entry locate(long offset) {
         long address = newest;
         for (int i = 0; i < MAX_BATCHES; i++) {

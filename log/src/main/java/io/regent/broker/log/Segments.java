@@ -4,9 +4,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
 
-/** Kafka's segments of a log, with the last one at hand: appends and reads ask for it all the time. One thread at a time changes them. */
+/**
+ * Kafka's segment map with the last segment cached, because appends and reads need it constantly. Only one thread at a
+ * time changes the map.
+ */
 final class Segments extends LogSegments {
-    /** Null while there is none. */
+    /** The last segment, or null while the log has no segments. */
     private volatile LogSegment last;
 
     Segments(TopicPartition topicPartition) {

@@ -7,18 +7,22 @@ import java.nio.ByteOrder;
 /**
  * The newest batches of all logs of a broker: where each is in its segment, and the bytes of small appends. Any thread.
  *
- * <p>It is a ring in which new entries overwrite the oldest, so it is bounded, and a log without appends takes nothing. An entry's address counts
- * the bytes that were written before it, and is never used again. Each entry names the previous one of its segment; {@link SegmentTail} follows
- * that chain. Writers take a lock. Readers take none: they read first, and then ask whether the entry was overwritten meanwhile.
+ * <p>The cache is a ring in which new entries overwrite the oldest, so it is bounded, and a log without appends uses no
+ * space. An entry's address counts the bytes that were written before it, and is never used again. Each entry names the
+ * previous entry of its segment; {@link SegmentTail} follows that chain. Writers take a lock. Readers take none: they
+ * read first, and then ask whether the entry was overwritten meanwhile.
  */
 public final class TailCache {
-    /** The address of no entry. It counts as overwritten. */
+    /** The address that stands for a missing entry. Readers treat it like an overwritten entry. */
     static final long NONE = Long.MIN_VALUE;
 
     /** The ring is allocated page by page, as it fills. An entry does not span pages. */
     static final int PAGE_BYTES = 256 * 1024;
 
-    /** 8 MB: some tens of milliseconds of a busy broker, which is as far as readers that keep up are behind. */
+    /**
+     * The ring holds 8 MB. That is some tens of milliseconds of a busy broker's appends, which covers the lag of
+     * caught-up readers.
+     */
     private static final int PAGES = 32;
 
     // The header of an entry. The batch follows, if it is kept.
@@ -31,7 +35,10 @@ public final class TailCache {
 
     private final ByteBuffer[] pages;
 
-    /** Where the next entry goes. It moves before the bytes below it are written. */
+    /**
+     * The address of the next entry. A writer advances the head before writing, so that readers can detect an
+     * overwrite.
+     */
     private volatile long head;
 
     public TailCache() {
@@ -48,7 +55,7 @@ public final class TailCache {
      * @param fromOffset the offset that follows the batch before it
      * @param position of the batch in its segment
      * @param keep whether to copy the {@code size} bytes at {@code index} of {@code source}; they must fit a page
-     * @return its address
+     * @return the address of the new entry
      */
     synchronized long add(
             long previous, long fromOffset, int position, ByteBuffer source, int index, int size, boolean keep) {
@@ -71,10 +78,10 @@ public final class TailCache {
         return address;
     }
 
-    /** The header of an entry, as {@link #add} was given it. */
+    /** The header of an entry, with the values that were passed to {@link #add}. */
     record Entry(long previous, long fromOffset, int position, int size, boolean kept) {}
 
-    /** Null if it is overwritten. */
+    /** Returns the entry at an address, or null if the entry has been overwritten. */
     Entry entry(long address) {
         if (address == NONE) {
             return null;
@@ -90,7 +97,10 @@ public final class TailCache {
         return isIntact(address) ? entry : null;
     }
 
-    /** Copies a part of a kept batch, from its byte {@code skipped} on. False if it is overwritten; what was copied is arbitrary then. */
+    /**
+     * Copies a part of a kept batch, from its byte {@code skipped} on. Returns false if the entry has been overwritten;
+     * what was copied is arbitrary then.
+     */
     boolean copy(long address, int skipped, ByteBuffer target, int index, int length) {
         target.put(index, pages[pageOf(address)], indexOf(address) + HEADER_BYTES + skipped, length);
         return isIntact(address);

@@ -87,7 +87,10 @@ final class TimestampSearch {
         return Optional.of(batch.partitionLeaderEpoch()).filter(epoch -> epoch >= 0);
     }
 
-    /** A segment that is new enough may have no such record: it may be below the log start, or removed by compaction. */
+    /**
+     * Searches segment by segment. A segment's maximum timestamp may belong to a record that is below the log start or
+     * was removed by compaction.
+     */
     private Optional<TimestampAndOffset> firstAtOrAfter(long timestamp) throws IOException {
         long start = watermarks.logStartOffset();
         for (LogSegment segment : List.copyOf(store.segments().values(start, Long.MAX_VALUE))) {
@@ -113,7 +116,10 @@ final class TimestampSearch {
         return Optional.empty();
     }
 
-    /** Kafka's own search holds all records of a batch in memory, and allocates the codec's buffers each time. */
+    /**
+     * Streams through the batch. Kafka's own search holds all records of a batch in memory, and allocates the codec's
+     * buffers each time.
+     */
     private static Optional<TimestampAndOffset> firstIn(RecordBatch batch, long timestamp, long fromOffset) {
         try (CloseableIterator<Record> records = batch.streamingIterator(DecompressionBuffers.SHARED)) {
             while (records.hasNext()) {

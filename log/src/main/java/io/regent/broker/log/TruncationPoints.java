@@ -5,7 +5,10 @@ import java.util.stream.Stream;
 
 /** Where a log was last truncated, so that slices below those points stay valid. Immutable. */
 record TruncationPoints(List<Point> newestFirst) {
-    /** A follower finds its leader's epoch in a few steps. A slice that is older than all remembered points is invalid. */
+    /**
+     * How many truncations are remembered. A follower needs only a few to match its leader. A slice older than all
+     * remembered points is invalid.
+     */
     static final int MAX_POINTS = 8;
 
     static final TruncationPoints NONE = new TruncationPoints(List.of());
@@ -13,7 +16,7 @@ record TruncationPoints(List<Point> newestFirst) {
     /**
      * The first byte that a truncation removes.
      *
-     * @param countAfter the value of {@link SegmentStore#truncations} once it is complete
+     * @param countAfter the value of {@link SegmentStore#truncations} once the truncation is complete
      */
     record Point(int countAfter, long segmentBaseOffset, int position) {
         boolean spares(long baseOffset, int endPosition) {
@@ -27,7 +30,9 @@ record TruncationPoints(List<Point> newestFirst) {
                 .toList());
     }
 
-    /** Whether a segment's bytes up to a position are what they were at the given count of truncations. */
+    /**
+     * Whether a segment's bytes below {@code endPosition} are unchanged since the truncation count was {@code count}.
+     */
     boolean spare(int count, long segmentBaseOffset, int endPosition) {
         for (Point point : newestFirst) {
             if (point.countAfter <= count) {

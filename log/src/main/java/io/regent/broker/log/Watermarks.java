@@ -78,7 +78,8 @@ final class Watermarks {
     }
 
     LogOffsetMetadata lastStableMetadata() {
-        // Read once: an update in between must not let the result pass the watermark it was compared with.
+        // Read the high watermark once, so that a concurrent update cannot make the result exceed the value used in the
+        // comparison.
         LogOffsetMetadata watermark = highWatermarkMetadata();
         Optional<LogOffsetMetadata> unstable = firstUnstable;
         if (unstable.isEmpty() || unstable.get().messageOffset >= watermark.messageOffset) {
@@ -103,7 +104,11 @@ final class Watermarks {
         return new LogOffsetSnapshot(logStartOffset, store.end(), watermark, stable);
     }
 
-    /** Sets the high watermark, held between log start and log end. @return the offset it took */
+    /**
+     * Sets the high watermark, clamped between log start and log end.
+     *
+     * @return the new high watermark
+     */
     long update(LogOffsetMetadata wanted) {
         synchronized (lock) {
             synchronized (marksLock) {
@@ -130,10 +135,11 @@ final class Watermarks {
     }
 
     /**
-     * Raises the high watermark, or moves it onto a newer segment at the same offset after a roll. Takes no lock when it stays.
+     * Raises the high watermark, or moves it onto a newer segment at the same offset after a roll. Takes no lock if
+     * nothing changes.
      *
-     * @return the former one, if it was raised
-     * @throws IllegalArgumentException when the new one is beyond the log end
+     * @return the previous high watermark, if it was raised
+     * @throws IllegalArgumentException when the new value is beyond the log end
      */
     Optional<LogOffsetMetadata> maybeIncrement(LogOffsetMetadata wanted) {
         if (!isBehind(highWatermark, wanted)) {
@@ -170,7 +176,8 @@ final class Watermarks {
     }
 
     /**
-     * Under the log's lock, after a truncation or a roll: the watermark may not pass the end, nor keep a position on an older segment.
+     * Moves the high watermark to the log end if it is at or beyond that offset, which also updates its segment
+     * position. Called under the log's lock after a truncation or a roll.
      */
     void limitToEnd() {
         synchronized (marksLock) {
@@ -195,7 +202,10 @@ final class Watermarks {
         listener.onHighWatermarkUpdated(next.messageOffset);
     }
 
-    /** Under the log's lock: raises the log start. The caller has checked that it does not pass the high watermark. */
+    /**
+     * Raises the log start. The caller holds the log's lock, and has checked that the offset does not exceed the high
+     * watermark.
+     */
     void raiseLogStart(long offset) {
         synchronized (marksLock) {
             moveLogStart(offset);
@@ -205,12 +215,15 @@ final class Watermarks {
         }
     }
 
-    /** Puts the log start anywhere, as a truncation may have to. */
+    /** Sets the log start without checks, because a truncation may have to lower it. */
     void moveLogStart(long offset) {
         logStartOffset = offset;
     }
 
-    /** Under the log's lock: runs what begins, ends or reloads transactions in the producer state. The high watermark stands meanwhile. */
+    /**
+     * Runs a change that begins, ends or reloads transactions in the producer state. The high watermark cannot move
+     * meanwhile. Called under the log's lock.
+     */
     void changeTransactions(LogEnvironment.DiskTask change) throws IOException {
         synchronized (marksLock) {
             change.run();
@@ -218,7 +231,10 @@ final class Watermarks {
         }
     }
 
-    /** Takes the start of the oldest transaction that is open or not replicated. A reader looks up its position, if that is unknown. */
+    /**
+     * Updates the first unstable offset: the start of the oldest open or unreplicated transaction. If its file position
+     * is unknown, a reader looks it up later.
+     */
     private void refreshFirstUnstable() {
         producers.onHighWatermarkUpdated(highWatermark.messageOffset);
         firstUnstable = producers.firstUnstableOffset().map(unstable -> {

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The brokers and the ZooKeeper of one cluster, with the methods of {@code RegentCluster}.
  *
- * <p>It stands between two class loaders, so only the JDK's types pass, exceptions among them. Thread-safe.
+ * <p>This interface bridges two class loaders, so its arguments, results and exceptions must be JDK types. Thread-safe.
  */
 public interface RunningCluster extends AutoCloseable {
 
@@ -25,13 +25,13 @@ public interface RunningCluster extends AutoCloseable {
     /** Ends a broker as the death of its process would. */
     void kill(int brokerId);
 
-    /** Shuts a broker down after its leaders have moved. Returns when all others know that. */
+    /** Shuts a broker down after its leaders have moved. Returns when all other brokers know that it has left. */
     void stop(int brokerId);
 
     /** Lets a broker hang. */
     void hang(int brokerId);
 
-    /** Starts a broker that is down, or resumes one that hangs. Returns when all others know it. */
+    /** Starts a broker that is down, or resumes one that hangs. Returns when all other brokers see it as live. */
     void start(int brokerId);
 
     /** Does {@link #start} with every broker that is down or hangs. */

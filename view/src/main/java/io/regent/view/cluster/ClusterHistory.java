@@ -29,12 +29,15 @@ import org.apache.kafka.common.internals.Topic;
  * <p>Snapshots are compared on a thread of its own, so that the controller's requests do not wait for it. Any thread may read.
  */
 final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
-    /** A takeover in a large cluster changes thousands of partitions; a person looks at the last ones, or at one partition's. */
+    /**
+     * The number of changes to keep. A takeover in a large cluster changes thousands of partitions; a person looks at
+     * the last ones, or at one partition's.
+     */
     static final int KEPT_CHANGES = 5_000;
 
     static final int KEPT_MOMENTS = 500;
 
-    /** Announcements that wait to be compared. Beyond it, several become one change. */
+    /** The limit on announcements that wait to be compared. Beyond this limit, several announcements are merged. */
     private static final int MAX_WAITING = 100;
 
     /** How often the suspected brokers are checked while nothing is announced. */
@@ -80,7 +83,7 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
     public void onUpdate(MetadataSnapshot now, Set<TopicPartition> deleted) {
         Announcement next = new Announcement(clockMs.getAsLong(), now);
         while (!waiting.offer(next)) {
-            // The changes of a dropped snapshot appear in the next one.
+            // The changes of a dropped snapshot appear in the next snapshot.
             waiting.poll();
         }
     }
@@ -96,7 +99,7 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
                 }
             }
         } catch (InterruptedException e) {
-            // Closed.
+            // The history was closed.
             return;
         }
     }
@@ -112,7 +115,7 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
         return snapshot.aliveBrokers().stream().map(BrokerMetadata::id).toList();
     }
 
-    /** Compares a snapshot with the one before. */
+    /** Compares a snapshot with the previous snapshot, and records the changes. */
     void add(long atMs, MetadataSnapshot next) {
         announced = next;
         MetadataSnapshot snapshot = next.without(suspected.get());
@@ -201,17 +204,19 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
         return newest;
     }
 
-    /** A broker as it was when it was last live; empty if that was before this one started. */
+    /**
+     * Returns a broker's metadata from when it was last live, or empty if it has not been live since this node started.
+     */
     synchronized Optional<BrokerMetadata> lastSeen(int id) {
         return Optional.ofNullable(brokers.get(id));
     }
 
-    /** The newest first. */
+    /** Returns the latest changes, newest first. */
     synchronized List<Change> changes(int limit) {
         return changes.reversed().stream().limit(limit).toList();
     }
 
-    /** Those of one partition, the newest first. */
+    /** Returns the changes of one partition, newest first. */
     synchronized List<Change> changesOf(String topic, int partition) {
         return changes.reversed().stream()
                 .filter(change ->
@@ -219,7 +224,7 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
                 .toList();
     }
 
-    /** The oldest first. */
+    /** Returns the remembered moments, oldest first. */
     synchronized List<Moment> moments() {
         return List.copyOf(moments);
     }

@@ -80,7 +80,7 @@ public final class ClusterJson implements AutoCloseable {
     /** Writes the cluster, with the partitions that are wanted. */
     public void write(OutputStream out, ClusterQuery query) throws IOException {
         terms.refresh();
-        // All are requested before any is awaited, so that their waits overlap.
+        // Start all reads before waiting for any, so that their waits overlap.
         groups.prepare();
         var moving = reassignments.read();
         var open = transactions.read();
@@ -144,7 +144,10 @@ public final class ClusterJson implements AutoCloseable {
         json.writeEndObject();
     }
 
-    /** Outdated: the active controller sends this node nothing, as it does with a controller-only node. */
+    /**
+     * Describes how current the metadata is. It is outdated if the active controller sends this node nothing, as with a
+     * controller-only node.
+     */
     private String metadata(Overview overview) {
         if (!overview.isKnown()) {
             return "unknown";
@@ -177,7 +180,10 @@ public final class ClusterJson implements AutoCloseable {
         json.writeEndObject();
     }
 
-    /** The fields of one partition. Scripts select by {@code condition}, so one below its minimum is "under-replicated" there. */
+    /**
+     * The fields of one partition. Scripts select by {@code condition}, so a partition below min.insync.replicas is
+     * still "under-replicated" there.
+     */
     static void row(JsonGenerator json, Overview.Row row) throws IOException {
         boolean isBelowMinIsr = row.condition() == Overview.Condition.BELOW_MIN_ISR;
         json.writeStringField("topic", row.topic());

@@ -10,11 +10,11 @@ import javax.management.ObjectName;
 /**
  * The name of one of Kafka's MBeans, and what becomes of it in Prometheus.
  *
- * <p>Two families of configurations for the JMX exporter are in use, and dashboards with them: Prometheus' own example, of which
- * Strimzi's is a copy, and Confluent's, which Grafana's dashboards share. Both write {@code kafka_DOMAIN_TYPE_NAME}, and differ in the
- * end of the name for rates and percentages. Pure functions.
+ * <p>Two families of configurations for the JMX exporter are in use, and dashboards with them: Prometheus' own example,
+ * of which Strimzi's is a copy, and Confluent's, which Grafana's dashboards share. Both write
+ * {@code kafka_DOMAIN_TYPE_NAME}, and differ in the end of the name for rates and percentages. Pure functions.
  *
- * @param prefix of all names of the bean: domain, type and name in lower case
+ * @param prefix the start of all metric names for the bean: domain, type and name in lower case
  * @param labels the other properties of the bean, as text of {@link Exposition#labels}
  */
 record BeanName(String prefix, String labels) {

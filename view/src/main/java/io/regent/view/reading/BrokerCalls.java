@@ -35,18 +35,18 @@ import org.apache.kafka.common.requests.AbstractResponse;
  * <p>One thread at a time may {@link #ask}; any thread may {@link #release}.
  */
 final class BrokerCalls {
-    /** How long a broker is waited for at least. */
+    /** The minimum time to wait for a broker. */
     static final long MIN_PATIENCE_MS = 500;
 
-    /** Added for each partition that a question concerns, since a large response takes its time. */
+    /** The additional wait for each partition that a question concerns, because large responses take longer. */
     private static final long PATIENCE_PER_PARTITION_NS = 25_000;
 
-    /** A broker is also waited for this multiple of what its last response to the same question took. */
+    /** The wait also allows for this multiple of the time that the broker last took for the same question. */
     private static final int PATIENCE_PER_DURATION = 3;
 
     /**
      * @param subject what is asked for, in words that follow "its"
-     * @param partitions how many it concerns on all brokers together, as far as that is known
+     * @param partitions how many partitions the question concerns on all brokers together, as far as that is known
      */
     record Question<T>(String subject, int partitions, Call<T> call) {}
 
@@ -87,7 +87,7 @@ final class BrokerCalls {
     private final ListenerName listener;
     private final Executor threads;
 
-    /** By broker id. Guarded by this. */
+    /** The connections by broker id. Guarded by this. */
     private final Map<Integer, Line> lines = new HashMap<>();
 
     BrokerCalls(BrokerAccess access, ListenerName listener, Executor threads) {

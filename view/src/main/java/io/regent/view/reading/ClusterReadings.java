@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /** All that one node reads from the brokers. It has no thread and no connection until somebody asks. Any thread. */
 public final class ClusterReadings implements AutoCloseable {
-    /** Bounded, since each reading takes one thread, and one for each broker. */
+    /** The pool needs no limit, because each reading takes only one thread plus one per broker. */
     private final ExecutorService threads = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("cluster-reading-", 0).factory());
 
@@ -39,7 +39,7 @@ public final class ClusterReadings implements AutoCloseable {
         this.logs = new Reading<>(new LogSource(this::layout, newCalls(), clockMs), threads, clockMs);
     }
 
-    /** Each reading has its own connections, so that a slow one does not hold up the others. */
+    /** Each reading has its own connections, so that a slow reading does not hold up the others. */
     private BrokerCalls newCalls() {
         return new BrokerCalls(node.brokers(), node.listener(), threads);
     }
@@ -67,7 +67,10 @@ public final class ClusterReadings implements AutoCloseable {
         ownGroups.refresh();
     }
 
-    /** The groups that this broker coordinates now, so that no two brokers return the same one; empty if they are not known. */
+    /**
+     * The groups that this broker coordinates now, so that no two brokers return the same group; empty if they are not
+     * known.
+     */
     public Optional<Groups> ownGroups() {
         Optional<Groups> read = ownGroups.getOrLast().map(Reading.Sample::value);
         MetadataSnapshot now = node.metadata().current();

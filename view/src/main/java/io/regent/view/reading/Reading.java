@@ -29,15 +29,21 @@ public final class Reading<T> {
     /** Longer than the usual intervals of scrapes. After this time without a request, the value and the connections are released. */
     private static final long KEEP_MS = 120_000;
 
-    /** How long after its start a reading is waited for if there is a recent value: enough for healthy brokers. */
+    /**
+     * How long callers wait for a reading, from its start, if a recent value exists. This is enough for healthy
+     * brokers.
+     */
     private static final long SHORT_WAIT_MS = 100;
 
-    /** Likewise without one. It exceeds {@link BrokerCalls#MIN_PATIENCE_MS}, and leaves time to respond within a second. */
+    /**
+     * The wait if no recent value exists. It exceeds {@link BrokerCalls#MIN_PATIENCE_MS}, and leaves time to respond
+     * within a second.
+     */
     private static final long LONG_WAIT_MS = 700;
 
     /** Takes the readings, one at a time. */
     interface Source<T> {
-        /** Blocks. Empty if nothing can be read at present. */
+        /** Takes a reading, blocking until it is done. Returns empty if nothing can be read at present. */
         Optional<T> read() throws InterruptedException;
 
         /** Closes the connections and drops what it remembers; a later reading begins anew. Any thread. */
@@ -82,7 +88,9 @@ public final class Reading<T> {
         }
     }
 
-    /** The current value, for which it may wait a moment; empty if there is none, or only an outdated one. */
+    /**
+     * Returns the current value, possibly after a short wait. The result is empty if the value is missing or outdated.
+     */
     public Optional<Sample<T>> get() {
         await();
         synchronized (this) {
@@ -90,7 +98,10 @@ public final class Reading<T> {
         }
     }
 
-    /** As {@link #get}, but an outdated value serves too: a scraper would never see a reading that takes longer than the wait. */
+    /**
+     * Like {@link #get}, but also returns an outdated value. Otherwise a scraper would never see a reading that takes
+     * longer than the wait.
+     */
     public Optional<Sample<T>> getOrLast() {
         await();
         synchronized (this) {

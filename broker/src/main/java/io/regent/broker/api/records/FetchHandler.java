@@ -45,7 +45,10 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
     /** Memory for the waiting fetches of consumers. Followers get as much again, so that consumers cannot displace them. */
     static final int WAITS_SHARE_OF_HEAP = 8;
 
-    /** The default of fetch.max.wait.ms, so a displaced consumer costs as much as an ordinary idle one. */
+    /**
+     * The pause of a displaced consumer. It equals the default fetch.max.wait.ms, so that such a consumer costs no more
+     * than an idle consumer.
+     */
     static final int CONSUMER_PAUSE_MS = 500;
 
     /** A displaced follower pauses less, since writes with acks=all wait for it. */
@@ -71,7 +74,7 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
     private final ExecutorService converters = Executors.newFixedThreadPool(
             CONVERTER_THREADS, ThreadUtils.createThreadFactory("fetch-converter-%d", true));
 
-    /** It has two threads, since suspending a session may wait for a read of a stalled disk. */
+    /** This pool has two threads, since suspending a session may wait for a read of a stalled disk. */
     private final ScheduledExecutorService abandonedCheck =
             Executors.newScheduledThreadPool(2, ThreadUtils.createThreadFactory("fetch-abandoned-check", true));
 
@@ -166,7 +169,7 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         }
     }
 
-    /** A set that no session holds must not stay subscribed. */
+    /** Fails the request. A fetch set without a session is closed, so that its subscriptions end. */
     private static void fail(Request request, FetchContext.Accepted context, Throwable cause) {
         if (context instanceof FetchContext.Full) {
             context.partitions().close();
@@ -175,8 +178,8 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
     }
 
     /**
-     * A replica id is a claim, which gives a broker all topics and anyone else none. Consumers pass with the null name of an unknown topic
-     * id, which has an error of its own.
+     * Authorizes a fetch. A request with a replica id may read all topics if it comes from a broker, and none
+     * otherwise. For consumers, an unknown topic id (a null name) passes this check, because it gets a different error.
      */
     private record Rights(Access access, boolean claimsReplica, boolean follower, MetadataCache metadata)
             implements FetchSet.Admission {
@@ -201,7 +204,7 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         }
     }
 
-    /** Ends its threads once they are idle. An interrupt would close the files that they read. */
+    /** Ends the handler's threads once they are idle. An interrupt would close the files that they read. */
     @Override
     public void close() {
         abandonedCheck.shutdown();
@@ -213,7 +216,7 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         return FetchResponse.partitionResponse(partition, error).setRecords(MemoryRecords.EMPTY);
     }
 
-    /** As in Kafka, an unknown level fails the request only if there is a partition to read. */
+    /** As in Kafka, an unknown isolation level fails the request only if there is a partition to read. */
     private static FetchIsolation isolation(FetchRequest body, FetchContext.Accepted context, Rights rights) {
         try {
             return FetchIsolation.of(body);

@@ -48,7 +48,10 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  */
 public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, TransactionVerifier verifier)
         implements RequestHandler {
-    /** A batch's transactional flag is a claim. The handler checks WRITE on each topic. */
+    /**
+     * A request with a transactional batch needs rights on its transactional id. The handler checks WRITE on each
+     * topic.
+     */
     public static final Rule RULE = Rule.onTransactionalId(ProduceRequest.class, ProduceRequest::transactionalId)
             .unless(request -> !ProducedRecords.anyTransactional(request.body(ProduceRequest.class)));
 
@@ -75,7 +78,10 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
         verifyAndAppend(request, body, writes);
     }
 
-    /** One for each partition, in the order of the request. Those that fail the first checks have their response. */
+    /**
+     * Creates a write for each partition, in request order. Writes that fail the initial checks already have their
+     * response.
+     */
     private List<PartitionWrite> writesOf(Request request, ProduceRequest body) {
         Predicate<String> writable = request.access()
                 .allowsEach(AclOperation.WRITE, ResourceType.TOPIC, body.data().topicData(), TopicProduceData::name);
@@ -108,7 +114,9 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
         }
     }
 
-    /** Of a partition that is named several times, the last records count that may be appended, as in Kafka. */
+    /**
+     * If the request names a partition several times, keeps only the last write that may be appended, as Kafka does.
+     */
     private static List<PartitionWrite> distinct(List<PartitionWrite> writes) {
         Map<TopicPartition, PartitionWrite> last = LinkedHashMap.newLinkedHashMap(writes.size());
         for (PartitionWrite write : writes) {
@@ -163,7 +171,7 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
     /** @param verified the partitions whose transactional records have passed their verification */
     private void append(
             Request request, ProduceRequest body, List<PartitionWrite> writes, Set<TopicPartition> verified) {
-        // The request stays referenced while it waits for followers; its records must not.
+        // Drop the references to the records, because the request stays in memory while it waits for followers.
         for (TopicProduceData topic : body.data().topicData()) {
             for (PartitionProduceData partition : topic.partitionData()) {
                 partition.setRecords(MemoryRecords.EMPTY);
@@ -190,7 +198,7 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
                 request.reply(response(request, writes));
             }
         } catch (Throwable unexpected) {
-            // Errors too: a request that is never completed blocks its connection forever.
+            // Catch Errors too, because a request that is never completed blocks its connection forever.
             request.fail(unexpected);
         }
     }

@@ -85,7 +85,7 @@ public record ElectLeadersHandler(LocalController controller, MetadataCache meta
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Each partition has the error, and the response as a whole has none: version 0 has no place for it. */
+    /** Puts the error on each partition, because version 0 of the response has no top-level error field. */
     private static ElectLeadersResponse refused(Set<PartitionId> partitions, Errors error, short version) {
         return response(
                 partitions,

@@ -26,7 +26,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControlledShutdownRequester {
     private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdownRequester.class);
-    /** Longer than a new controller needs to take over and respond. After this timeout the request is repeated. */
+    /**
+     * The timeout after which the request is repeated. It is longer than a new controller needs to take over and
+     * respond.
+     */
     private static final long ATTEMPT_TIMEOUT_MS = 10_000;
 
     private static final long CONNECTION_CHECK_MS = 200;

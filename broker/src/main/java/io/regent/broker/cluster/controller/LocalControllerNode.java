@@ -47,7 +47,7 @@ import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.server.common.MetadataVersion;
 
 /**
- * This broker's own controller, and the address of the active one.
+ * This broker's own controller, and the address of the active controller.
  *
  * <p>Thread-safe; no call blocks.
  */
@@ -64,7 +64,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     /**
      * @param networkThreads runs a task on every thread that talks to other nodes
      * @param warmUp compiles what a takeover runs; empty on a node that never becomes the controller
-     * @param self this broker on a listener, which it knows before the controller has announced it
+     * @param self returns this broker's address on a listener, even before the controller has announced the broker
      */
     private LocalControllerNode(
             ControllerNode node,
@@ -80,11 +80,12 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     }
 
     /**
-     * Creates the controller over this node's ZooKeeper session. It reads the topics, but does not run for controller yet.
+     * Creates the controller over this node's ZooKeeper session. It reads the topics, but does not run for controller
+     * yet.
      *
      * @param registration this node, as it will announce itself
-     * @param security of the inter-broker listener
-     * @param controlSecurity of {@link BrokerConfig#controllerListenerName}
+     * @param security the security of the inter-broker listener
+     * @param controlSecurity the security of {@link BrokerConfig#controllerListenerName}
      */
     public static LocalControllerNode create(
             BrokerConfig config,
@@ -200,7 +201,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 : Optional.empty();
     }
 
-    /** Starts running for controller. */
+    /** Makes this node a candidate in controller elections. */
     public void start() {
         node.start();
         warmUp.ifPresent(JitWarmUp::start);
@@ -228,7 +229,10 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         return node.knownControllerEpoch();
     }
 
-    /** Creates what heals dead brokers while this node is the active controller. The caller starts and closes it. */
+    /**
+     * Creates the healer, which replaces the replicas of dead brokers while this node is the active controller. The
+     * caller starts and closes it.
+     */
     public Healer healer(HealingSettings settings, ClusterConnection cluster) {
         return new Healer(settings, node, new OperationZnodes(cluster.session()));
     }

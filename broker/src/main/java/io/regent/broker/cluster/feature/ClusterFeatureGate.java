@@ -34,10 +34,13 @@ public final class ClusterFeatureGate implements FeatureGate {
     /** Clients that use older versions of ApiVersions fail on a range that begins with 0 (KAFKA-17492). */
     private static final short FIRST_VERSION_WITH_LEVEL_0 = 4;
 
-    /** Well below the request timeout of clients, which then try again. */
+    /**
+     * The timeout for enabling a feature. It is well below the request timeout of clients, so that they get a response
+     * and retry.
+     */
     private static final int ENABLE_TIMEOUT_MS = 10_000;
 
-    /** Some clients retry forever, so each is logged once in this time. */
+    /** Each client is logged only once per interval, because some clients retry forever. */
     private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(10);
 
     /** The most clients that are logged in one interval. */
@@ -47,7 +50,7 @@ public final class ClusterFeatureGate implements FeatureGate {
     private final ControllerChannel controller;
     private final boolean enablesOnUse;
 
-    /** The latest attempt for each feature. Clients share one that is in progress. */
+    /** The latest attempt for each feature. Clients share an attempt that is in progress. */
     private final Map<Feature, CompletableFuture<Void>> attempts = new EnumMap<>(Feature.class);
 
     private final Set<String> logged = new HashSet<>();
@@ -95,7 +98,7 @@ public final class ClusterFeatureGate implements FeatureGate {
         });
     }
 
-    /** A refusal is fatal to the client, so it must not rest on a copy that lags behind ZooKeeper. */
+    /** Refreshes the features first. A refusal is fatal to the client, so it must not be based on a stale copy. */
     private synchronized CompletableFuture<Void> attempt(Feature feature, String client) {
         return attempts.compute(
                 feature,
@@ -160,7 +163,10 @@ public final class ClusterFeatureGate implements FeatureGate {
         return logged.size() < MAX_LOGGED && logged.add(feature + " " + client);
     }
 
-    /** There is an epoch only while a feature is enabled: older versions of Regent treat a broker that reports one as Apache Kafka's. */
+    /**
+     * Adds the features to an ApiVersions response. The features epoch is set only while a feature is enabled, because
+     * older Regent versions treat a broker that reports this epoch as Apache Kafka.
+     */
     @Override
     public void describeIn(ApiVersionsResponseData response, short version) {
         ZnodeCopy<FinalizedFeatures> now = mirror.copy();

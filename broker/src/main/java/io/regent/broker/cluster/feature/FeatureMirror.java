@@ -92,7 +92,10 @@ public final class FeatureMirror implements ZkSession.Listener, AutoCloseable {
         }
     }
 
-    /** While the znode is invalid, its last valid content holds. The controller's part of the node reports it. */
+    /**
+     * While the znode is invalid, its last valid content stays in force. This node's controller reports the invalid
+     * znode.
+     */
     private ZnodeCopy<FinalizedFeatures> decode(Znode znode) {
         try {
             return ZnodeCopy.of(FeatureZnode.decode(znode.data()), znode.version());

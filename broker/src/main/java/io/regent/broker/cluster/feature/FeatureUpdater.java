@@ -24,8 +24,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Gives this node's controller what it needs to decide on features. While one is being disabled and the controller is active, it passes
- * the brokers' reports on, whether or not a client waits. Thread-safe; no call blocks.
+ * Gives this node's controller what it needs to decide on features. While a feature is being disabled and the
+ * controller is active, this class forwards the brokers' reports, whether or not a client waits. Thread-safe; no call
+ * blocks.
  */
 public final class FeatureUpdater implements UpdateFeaturesHandler.Updater, AutoCloseable {
     private static final Outcome CANCELLED = Outcome.refused(
@@ -38,7 +39,7 @@ public final class FeatureUpdater implements UpdateFeaturesHandler.Updater, Auto
     private final GroupsWithMembers groups;
     private final RepeatedStep finishing;
 
-    /** One for each feature of a request in progress, so the limit on connections bounds them. */
+    /** There is one waiter for each feature of a request in progress, so the connection limit bounds this queue. */
     private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
     public FeatureUpdater(
@@ -103,7 +104,8 @@ public final class FeatureUpdater implements UpdateFeaturesHandler.Updater, Auto
         return new RetirementReports(cluster.session())
                 .read()
                 .thenCompose(reports -> {
-                    // A waiter that is added later may belong to a request that the controller handles after this one.
+                    // Copy the waiters now. A later waiter may belong to a request that the controller handles only
+                    // after this FinishDisabling.
                     List<Waiter> earlier = List.copyOf(waiters);
                     return controller
                             .request(new ControllerRequests.FinishDisabling(reports), DisablingProgress.class)

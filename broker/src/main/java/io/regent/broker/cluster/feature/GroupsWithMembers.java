@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the brokers which groups use a feature, so that a refusal to disable it usually comes before anything has changed. Groups may be
- * missing, also for lack of rights; the brokers' reports show them later. Thread-safe.
+ * Asks the brokers which groups use a feature, so that a refusal to disable it usually comes before anything has
+ * changed. The result may be incomplete, for example for lack of rights. The brokers' reports reveal the missing groups
+ * later. Thread-safe.
  *
  * @param executor runs the blocking requests
  */

@@ -8,11 +8,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Repeats an asynchronous step on the session's thread while it is needed, one at a time. It costs nothing otherwise. Thread-safe. */
+/**
+ * Repeats an asynchronous step on the session's thread for as long as the step is needed. Runs never overlap.
+ * Thread-safe.
+ */
 final class RepeatedStep {
     private static final Logger LOG = LoggerFactory.getLogger(RepeatedStep.class);
 
-    /** Short for an operator who waits, and long enough for the calls not to burden ZooKeeper. */
+    /** The pause between runs: short enough for a waiting operator, and long enough not to burden ZooKeeper. */
     private static final long PAUSE_MS = 200;
 
     private final String action;
@@ -24,7 +27,7 @@ final class RepeatedStep {
     private boolean failing;
     private volatile boolean stopped;
 
-    /** @param action completes "Cannot ..." */
+    /** @param action what the step does, as a phrase that follows "Cannot" in the log */
     RepeatedStep(
             String action, SessionThread thread, BooleanSupplier isNeeded, Supplier<CompletableFuture<Void>> step) {
         this.action = action;

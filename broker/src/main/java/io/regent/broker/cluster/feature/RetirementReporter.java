@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** While a feature is being disabled, has this broker convert its groups, and reports that to the controller. Runs on the session's thread. */
+/**
+ * Makes this broker convert its groups while a feature is being disabled, and reports the result to the controller.
+ * Runs on the session's thread.
+ */
 public final class RetirementReporter implements AutoCloseable {
     private final int brokerId;
     private final FeatureMirror mirror;
@@ -17,7 +20,7 @@ public final class RetirementReporter implements AutoCloseable {
     private final RetirementReports reports;
     private final RepeatedStep steps;
 
-    /** Present until the report has been removed. */
+    /** The conversion in progress, which is kept until this broker's report has been removed. */
     private Optional<GroupRetirement> retirement = Optional.empty();
 
     public RetirementReporter(int brokerId, ZkSession session, FeatureMirror mirror, LocalGroupCoordinator groups) {

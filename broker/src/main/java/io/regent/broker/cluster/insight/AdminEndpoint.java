@@ -11,14 +11,14 @@ import org.apache.kafka.common.config.types.Password;
 /**
  * Shows a broker and its cluster to people and their tools, over HTTP.
  *
- * <p>A broker with {@code regent.admin.listener} finds it with {@link java.util.ServiceLoader}: programs that embed a broker need
- * neither an HTTP server nor pages on their class path.
+ * <p>A broker with {@code regent.admin.listener} finds the implementation with {@link java.util.ServiceLoader}, so that
+ * programs that embed a broker need neither an HTTP server nor pages on their class path.
  */
 public interface AdminEndpoint {
     /**
      * Starts serving. The broker may still be starting.
      *
-     * @param address the host as it was configured, and the port; 0 stands for any free one
+     * @param address the host as it was configured, and the port; 0 stands for any free port
      * @return the handle that stops the endpoint
      * @throws IOException when the address cannot be used
      */
@@ -36,7 +36,7 @@ public interface AdminEndpoint {
 
     /** An endpoint that serves until it is closed. */
     interface Running extends AutoCloseable {
-        /** Where it is reached, as {@code http://host:port/} or {@code https://host:port/}. */
+        /** The endpoint's URL, as {@code http://host:port/} or {@code https://host:port/}. */
         String url();
 
         @Override

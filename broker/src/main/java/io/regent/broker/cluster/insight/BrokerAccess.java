@@ -10,10 +10,13 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
-/** How the admin endpoint reaches the brokers, this node included: over the inter-broker listener, as its principal. Any thread. */
+/**
+ * How the admin endpoint reaches the brokers, this node included: over the inter-broker listener, with this node's
+ * principal. Any thread.
+ */
 public interface BrokerAccess {
 
-    /** One thread at a time. It connects with its first request to a broker. */
+    /** A blocking client for one thread at a time. It connects to a broker when it sends the first request there. */
     interface Client extends AutoCloseable {
         /**
          * Sends a request and waits some seconds at most for the response.
@@ -23,7 +26,7 @@ public interface BrokerAccess {
          */
         AbstractResponse send(Node broker, AbstractRequest.Builder<?> request) throws IOException;
 
-        /** Likewise; returns the body of the response. */
+        /** Sends a raw request, waits a few seconds at most, and returns the body of the response. */
         ByteBuffer send(Node broker, RawRequest request) throws IOException;
 
         @Override
@@ -32,13 +35,19 @@ public interface BrokerAccess {
 
     Client newClient();
 
-    /** Whether the active controller sends this node its announcements. A controller-only node gets only its own. */
+    /**
+     * Whether the active controller sends this node its announcements. A controller-only node gets announcements only
+     * while it is the active controller itself.
+     */
     boolean getsAnnouncements();
 
-    /** What ZooKeeper lists. */
+    /** The brokers and topics that are registered in ZooKeeper. */
     record Registered(List<Node> brokers, List<String> topics) {}
 
-    /** Where a node without announcements can ask for metadata, and what it should get. */
+    /**
+     * Reads the registered brokers and topics. They tell a node without announcements whom to ask for metadata, and
+     * which topics to expect.
+     */
     CompletableFuture<Registered> registered();
 
     /** The overrides of a topic in ZooKeeper. */

@@ -29,11 +29,12 @@ import org.apache.kafka.common.network.ListenerName;
  * @param sensors quotas, groups and connections; the other metrics are in Kafka's Yammer registry
  * @param reassignments requests the reassignments in progress
  * @param transactions requests the open transactions that this broker coordinates; fails while the broker starts
- * @param operations requests marks, the plan and healing; the future completes within a moment, and is empty if they are not known yet
- * @param lowerRates requests the rates of other clients that limit the open plan more than its own, the lowest first
+ * @param operations requests marks, the plan and healing; the future completes within a moment, and is empty if they
+ *     are not known yet
+ * @param lowerRates requests the throttle rates that other clients have set below the open plan's rate, lowest first
  * @param zooKeeperUnreachableSinceMs in milliseconds since 1970; empty while ZooKeeper is reachable
  * @param topicSettings returns the same instance until a setting changes
- * @param brokers for what only the brokers know; its clients block
+ * @param brokers gives access to what only the brokers know; its clients block
  */
 public record BrokerInsight(
         int brokerId,
@@ -66,7 +67,10 @@ public record BrokerInsight(
         /** The last deaths that this node noticed, oldest first. */
         List<NoticedDeath> deaths();
 
-        /** The brokers that this node suspects. The controller may still announce one that no other replica can replace. */
+        /**
+         * The brokers that this node suspects. The controller may still announce a suspected leader that no other
+         * replica can replace.
+         */
         Set<Integer> suspected();
 
         /** What keeps this node from serving the brokers, or could not be checked; the most serious first. */
@@ -75,7 +79,7 @@ public record BrokerInsight(
         /** The brokers that do not cap {@code min.insync.replicas} at the number of replicas: those of Kafka before 3.7. */
         Set<Integer> withUncappedMinIsr();
 
-        /** The default {@code min.insync.replicas} of each broker. Only the active controller knows any. */
+        /** The default {@code min.insync.replicas} of each broker. Only the active controller knows these values. */
         Map<Integer, Integer> defaultMinIsr();
     }
 

@@ -21,7 +21,7 @@ import org.apache.kafka.common.utils.Time;
 public record InterBrokerAccess(
         int nodeId, OutgoingSecurity outgoing, ClusterZnodes znodes, BooleanSupplier isAnnouncedTo)
         implements BrokerAccess {
-    /** Enough for a broker to describe a hundred thousand logs. */
+    /** The request timeout, which is long enough for a broker to describe a hundred thousand logs. */
     private static final int TIMEOUT_MS = 5_000;
 
     @Override

@@ -19,10 +19,16 @@ public final class OperationsMirror {
     /** However many pages are open, ZooKeeper is read no more often than this. */
     private static final long MIN_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Enough for a healthy ZooKeeper, and short enough for a page to stay live without one. */
+    /**
+     * How long a caller waits for a read. This is enough for a healthy ZooKeeper, and keeps the page responsive during
+     * an outage.
+     */
     private static final long WAIT_MS = 200;
 
-    /** A read that takes longer means that ZooKeeper hangs. One that waits behind a large takeover is faster. */
+    /**
+     * A read that takes longer than this means that ZooKeeper hangs. Even a read that is queued behind a large takeover
+     * is faster.
+     */
     private static final long STALLED_MS = 5_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(OperationsMirror.class);
@@ -50,7 +56,10 @@ public final class OperationsMirror {
                 .thenApply(done -> last);
     }
 
-    /** The rates of other clients that limit the open plan. This reads the configuration of every broker, so it is no part of {@link #refresh}. */
+    /**
+     * Reads the throttle rates that other clients have set and that slow down the open plan. This reads the
+     * configuration of every broker, so it is no part of {@link #refresh}.
+     */
     public CompletableFuture<List<ForeignRate>> lowerRates() {
         return read().thenCompose(state -> state.flatMap(OperationsState::openPlan)
                 .map(znodes::lowerRates)

@@ -12,8 +12,8 @@ import java.util.Optional;
 /**
  * Marks, the plan and healing, as ZooKeeper holds them. Immutable.
  *
- * @param plan the last one, whether or not it has ended
- * @param status of that plan
+ * @param plan the latest plan, whether or not it has ended
+ * @param status the status of that plan
  * @param hasRegentController false while there is no controller, or it is Apache Kafka's; plans and healing wait then
  * @param healing empty if its znode cannot be parsed
  * @param unreadable why other znodes cannot be parsed; they count as empty

@@ -47,7 +47,7 @@ public final class RunningReassignments implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningReassignments.class);
     private static final int TIMEOUT_MS = 5_000;
 
-    /** Short, so that a broker that hangs does not hide the progress of the others. */
+    /** The timeout for replica sizes is short, so that a hung broker does not hide the progress of the others. */
     private static final int SIZES_TIMEOUT_MS = 2_000;
 
     private record Replica(int broker, TopicPartition partition) {}
@@ -72,7 +72,7 @@ public final class RunningReassignments implements AutoCloseable {
                 new BlockingSender("broker-" + brokerId + "-reassignments", outgoing, SIZES_TIMEOUT_MS, Time.SYSTEM);
     }
 
-    /** Fails if no controller responds in time.  */
+    /** Reads the reassignments in progress. The future fails if no controller responds in time. */
     public CompletableFuture<List<Reassignment>> read() {
         ListPartitionReassignmentsRequest.Builder request = new ListPartitionReassignmentsRequest.Builder(
                 new ListPartitionReassignmentsRequestData().setTimeoutMs(TIMEOUT_MS));

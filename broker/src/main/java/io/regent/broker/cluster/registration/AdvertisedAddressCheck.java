@@ -45,12 +45,17 @@ public final class AdvertisedAddressCheck implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdvertisedAddressCheck.class);
 
-    /** A container's name or a forwarded port may work only some seconds after the start. */
+    /**
+     * The check is repeated, because a container's name or a forwarded port may work only some seconds after the start.
+     */
     private static final int ATTEMPTS = 3;
 
     private static final long PAUSE_MS = 1_000;
 
-    /** Generous for a request to the same machine, and short enough that the operator still watches the log. */
+    /**
+     * The timeout is generous for a request to the same machine, but short enough that the operator is still watching
+     * the log.
+     */
     private static final int TIMEOUT_MS = 3_000;
 
     private final BrokerConfig config;
@@ -60,7 +65,7 @@ public final class AdvertisedAddressCheck implements AutoCloseable {
     private final WakeUp wakeUp = new WakeUp();
     private volatile boolean closed;
 
-    /** @param security of the listener to check */
+    /** @param security the security settings of the listener to check */
     public AdvertisedAddressCheck(BrokerConfig config, int nodeId, String clusterId, OutgoingSecurity security) {
         this.config = config;
         this.nodeId = nodeId;
@@ -68,7 +73,7 @@ public final class AdvertisedAddressCheck implements AutoCloseable {
         this.security = security;
     }
 
-    /** To be called when the listener serves. */
+    /** Starts the check. The listener must be serving already. */
     public void start(Endpoint advertised, int boundPort) {
         Thread.ofPlatform().daemon().name("advertised-address-check").start(() -> {
             try {
@@ -123,7 +128,7 @@ public final class AdvertisedAddressCheck implements AutoCloseable {
         }
     }
 
-    /** Why this node is not found at the address; empty if it is. */
+    /** Returns why this node cannot be reached at the address, or empty if it can. */
     private Optional<String> failureAt(Node address) {
         try (BlockingSender sender =
                 new BlockingSender("broker-" + nodeId + "-to-itself", security, TIMEOUT_MS, Time.SYSTEM)) {
@@ -177,7 +182,7 @@ public final class AdvertisedAddressCheck implements AutoCloseable {
         };
     }
 
-    /** Does not wait: an attempt ends with its timeout, and logs nothing. */
+    /** Stops the check without waiting. An attempt in progress ends by its timeout and logs nothing. */
     @Override
     public void close() {
         closed = true;

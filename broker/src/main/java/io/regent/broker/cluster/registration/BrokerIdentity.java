@@ -24,7 +24,7 @@ public final class BrokerIdentity {
     private BrokerIdentity() {}
 
     /**
-     * The configured id, or else the one stored in the log directories, or else a new one from ZooKeeper.
+     * The configured id, or else the id stored in the log directories, or else a new id from ZooKeeper.
      *
      * @throws StartupException if there is no id and none may be generated
      */

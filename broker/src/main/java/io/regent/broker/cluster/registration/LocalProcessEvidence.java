@@ -21,21 +21,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Evidence from this machine's kernel, which gives a bound address and a file lock to one process at a time. The name of such a lock
- * includes the boot of the kernel, so no process on another machine has it, even with a copy of the configuration and of the disks.
+ * Evidence from this machine's kernel, which gives a bound address and a file lock to one process at a time. The name
+ * of such a lock includes the kernel's boot id, so no process on another machine has the same name, even with a copy of
+ * the configuration and of the disks.
  *
- * <p>The address shows the death of a process whose log directories were emptied since. The locks of the log directories show that of a
- * process in an earlier container, which had another network. Thread-safe.
+ * <p>Holding the address proves that an earlier process is dead, even if the log directories were emptied since.
+ * Holding the directory locks proves it even if that process ran in a container with another network. Thread-safe.
  */
 public final class LocalProcessEvidence implements ProcessEvidence {
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Path NETWORK_NAMESPACE = Path.of("/proc/self/ns/net");
 
-    /** A machine that is gone does not respond at all, and the start waits that long. */
+    /** The timeout is short, because a machine that is gone never responds and delays the start by this time. */
     private static final int CONNECT_TIMEOUT_MS = 1_000;
 
-    /** 128 bits of a digest. */
+    /** The length of a lock's name, which holds 128 bits of a digest. */
     private static final int NAME_LENGTH = 32;
 
     private final String listener;
@@ -64,8 +65,8 @@ public final class LocalProcessEvidence implements ProcessEvidence {
     }
 
     /**
-     * Identifies the running kernel. Other systems than Linux have the start of their first process for that. Where that is unknown too,
-     * this process stands in, so that only brokers in one JVM recognize each other.
+     * Identifies the current boot. Outside Linux, the start time of process 1 is used. If that is unknown too, this
+     * process's identity is used, so that only brokers in the same JVM recognize each other.
      */
     private static String boot() {
         try {
@@ -91,7 +92,7 @@ public final class LocalProcessEvidence implements ProcessEvidence {
         }
     }
 
-    /** The files count as one lock, since a running broker releases that of a log directory that has failed. */
+    /** The files count as one lock, since a running broker releases the lock of a log directory that has failed. */
     private static Optional<String> files(List<Path> lockFiles) {
         SortedSet<String> keys = new TreeSet<>();
         try {

@@ -59,7 +59,8 @@ public final class NodeRegistration implements AutoCloseable {
     }
 
     /**
-     * Registers the node, and keeps it registered. Blocks until it is, which may be after the session of an earlier process has ended.
+     * Registers the node, and keeps it registered. Blocks until the first registration succeeds, which may be after the
+     * session of an earlier process has ended.
      *
      * @throws StartupException if another node has the id
      */
@@ -86,7 +87,10 @@ public final class NodeRegistration implements AutoCloseable {
         return advertised;
     }
 
-    /** Checks that no node of the other kind has the id. Within one kind, {@link BrokerRegistrar} ensures that. */
+    /**
+     * Checks that a broker does not take the id of a controller-only node, or the reverse. {@link BrokerRegistrar}
+     * detects conflicts between nodes of the same kind.
+     */
     private void checkIdOfOtherKind(int id) {
         String other = (config.hasBrokerRole() ? RegentNodeZnodes.CONTROLLERS : BrokerZnode.PARENT) + "/" + id;
         if (StartupCalls.await(znodes.isRegistered(other))) {

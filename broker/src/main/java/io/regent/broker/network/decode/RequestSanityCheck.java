@@ -29,32 +29,47 @@ public final class RequestSanityCheck {
     /** Headers are parsed on the event loop, which must not copy much. */
     static final int MAX_HEADER_TAG_BYTES = 1024;
 
-    /** What a request may have of a cluster of 200,000 partitions: each partition, a topic for each, and their details. */
+    /**
+     * The entries that a request needs for a cluster of 200,000 partitions: each partition, a topic for each, and their
+     * details.
+     */
     private static final int CLUSTER_ENTRIES = 600_000;
 
     /** An entry of a few bytes takes at most about this much heap until its response is sent. */
     private static final int HEAP_BYTES_PER_ENTRY = 400;
 
-    /** More entries than a cluster needs get a smaller share of the heap. */
+    /**
+     * The heap required per entry to allow more than {@link #CLUSTER_ENTRIES}. Such requests thereby get a smaller
+     * share of the heap.
+     */
     private static final int HEAP_BYTES_PER_FURTHER_ENTRY = 1024;
 
-    /** This limit is lower, since all handler threads may parse such a request at once. */
+    /**
+     * The limit for Produce entries without records is lower, since all handler threads may parse such a request at
+     * once.
+     */
     private static final int MAX_EMPTY_PRODUCE_ENTRIES = 100_000;
 
-    /** A Produce may have more if they hold records: a topic and a partition with the smallest batch take twice this. */
+    /**
+     * A large Produce may have one entry per this many bytes. A topic and a partition with the smallest batch take
+     * twice as many.
+     */
     private static final int BYTES_PER_PRODUCE_ENTRY = 32;
 
     /** The requests of a login have no lists, so this bounds the bytes of their tagged fields. */
     private static final int MAX_LOGIN_ENTRIES = 256;
 
-    /** Entries are counted in these parts. */
+    /** Entries are counted in fractions, so that cheap list elements can weigh less than a whole entry. */
     private static final int PARTS_PER_ENTRY = 16;
 
-    /** The weight of an element of these lists. It adds nothing to the response, and a broker id is not even an object. */
+    /**
+     * The weight of an element of these lists, in parts. Such an element adds nothing to the response, and a broker id
+     * is not even an object.
+     */
     private static final Map<String, Integer> PARTS_OF_DETAILS =
             Map.of("replicas", 1, "broker_ids", 1, "configs", 4, "configuration_keys", 4, "ops", 4);
 
-    /** A shorter body costs little whatever it holds, unless it has named lists. */
+    /** Shorter bodies are checked only if they have named lists, because they are cheap to parse otherwise. */
     private static final int CHECKED_FROM_BYTES = 4096;
 
     private static final short FIRST_HEADER_WITH_TAGS = 2;
@@ -114,8 +129,9 @@ public final class RequestSanityCheck {
      *
      * @param ofBroker whether the connection may be a broker's
      * @param heapBytes the limit of the heap
-     * @return how many entries they have; 0 where they need not be counted
-     * @throws RuntimeException when there are too many, their names cause too many hash collisions, or they cannot be read
+     * @return how many entries the lists have; 0 where they need not be counted
+     * @throws RuntimeException when there are too many, their names cause too many hash collisions, or they cannot be
+     *     read
      */
     public static int checkBody(RequestHeader header, boolean ofBroker, ByteBuffer body, long heapBytes) {
         ApiKeys key = header.apiKey();
@@ -130,7 +146,10 @@ public final class RequestSanityCheck {
         return harmless ? 0 : countEntries(header, body, maxEntries(heapBytes));
     }
 
-    /** Whether the only named list of a Produce is too short to exceed a limit. Its length follows the fields of the whole request. */
+    /**
+     * Whether the only named list of a Produce is too short to exceed a limit. The list's length is stored after the
+     * request's top-level fields.
+     */
     private static boolean namesFewTopics(short version, ByteBuffer body) {
         if (body.remaining() < NamedLists.MAX_REPEATS) {
             return true;
@@ -188,7 +207,7 @@ public final class RequestSanityCheck {
         return hash;
     }
 
-    /** Reads a field; null for those that cannot be part of a key. */
+    /** Reads a field. Returns null if the field cannot be part of a key. */
     private Object value(String field, Type type) {
         if (type instanceof Schema schema) {
             if (!schema.isNullable() || in.get() >= 0) {
@@ -198,7 +217,7 @@ public final class RequestSanityCheck {
             int length = type instanceof CompactArrayOf ? ByteUtils.readUnsignedVarint(in) - 1 : in.getInt();
             list(field, Math.max(0, length), type.arrayElementType().orElseThrow());
         } else if (type instanceof TaggedFields) {
-            // What they hold is unknown here, so each byte counts as an entry.
+            // The content of tagged fields is unknown here, so each byte counts as an entry.
             count(skipTags(ByteUtils.readUnsignedVarint(in), in), PARTS_PER_ENTRY);
         } else if (type == Type.RECORDS) {
             Type.NULLABLE_BYTES.read(in);

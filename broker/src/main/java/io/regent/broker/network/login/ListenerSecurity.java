@@ -15,8 +15,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.security.CredentialProvider;
 
 /**
- * What the logins of one listener share. Listeners share none of it, so that a flood of clients does not keep brokers from logging in.
- * Any thread may call it.
+ * The resources that the logins of one listener share. Each listener has its own, so that a flood of clients does not
+ * keep brokers from logging in. Any thread may call it.
  */
 public final class ListenerSecurity implements AutoCloseable {
     /** The share of the heap for the connections that have not logged in. */
@@ -84,7 +84,7 @@ public final class ListenerSecurity implements AutoCloseable {
         return tls;
     }
 
-    /** Shows the logins in these metrics until this is closed. PLAINTEXT has none. */
+    /** Registers the login metrics until this object is closed. A PLAINTEXT listener has no login metrics. */
     public void measureIn(Metrics sensors) {
         if (settings.protocol() != SecurityProtocol.PLAINTEXT) {
             metrics.register(sensors);
@@ -110,7 +110,7 @@ public final class ListenerSecurity implements AutoCloseable {
         return login;
     }
 
-    /** After the listener's connections are closed. */
+    /** Must be called after the listener's connections are closed. */
     @Override
     public void close() {
         threads.close();

@@ -38,11 +38,13 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 
 /**
- * Takes one connection through the TLS handshake, the SASL login and re-authentications, and closes it if one fails or takes too long.
- * On PLAINTEXT it only keeps a principal builder and an authorizer off the threads of the network.
+ * Takes one connection through the TLS handshake, the SASL login and re-authentications, and closes the connection if
+ * any of these fails or takes too long. On PLAINTEXT it only keeps a principal builder and an authorizer off the
+ * threads of the network.
  *
- * <p>It stands in the pipeline in front of TLS, where it sees every byte. Its state is confined to the event loop. What computes much or
- * may block runs as a step on the listener's login threads, one step at a time, and the socket is not read meanwhile.
+ * <p>This handler stands in the pipeline in front of TLS, where it sees every byte. Its state is confined to the event
+ * loop. Expensive or blocking work runs as a step on the listener's login threads, one step at a time, and the socket
+ * is not read meanwhile.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A write that fails closes the channel, and so does the deadline.
 final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingLogins.Holder {
@@ -52,10 +54,10 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
 
     private enum State {
         TLS_HANDSHAKE,
-        /** SASL, or on other listeners the naming of the principal. */
+        /** The SASL login is in progress or, on a listener without SASL, the principal is being built. */
         AUTHENTICATING,
         COMPLETE,
-        /** Refused or closed. */
+        /** The login was refused, or the connection is closed. */
         ENDED
     }
 
@@ -75,13 +77,13 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
     private long beganNs;
     private long receivedBytes;
     private Future<?> deadline;
-    /** Null unless a step is queued or running. */
+    /** The step that is queued or running, or null. */
     private Runnable step;
-    /** What waits for the end of {@link #step}; null if nothing does. */
+    /** The step to start when {@link #step} ends, or null. */
     private Runnable nextStep;
 
     private Optional<SSLSession> tlsSession = Optional.empty();
-    // A running step owns these two. The exchange is null until the first frame.
+    // A running step owns these two fields. The exchange is null until the first frame.
     private LoginFrames frames = new LoginFrames();
     private ServerExchange exchange;
 
@@ -95,7 +97,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         this.assembler = FrameAssembler.ofLogin(listener.settings.maxFrameBytes());
     }
 
-    /** The handler that must follow this one in the pipeline. */
+    /** Creates the TLS handler, which must follow this handler in the pipeline. */
     SslHandler handshakeWith(SSLEngine engine) {
         state = State.TLS_HANDSHAKE;
         SslHandler tls = new SslHandler(engine, this::runTlsTask) {
@@ -127,8 +129,9 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
     }
 
     /**
-     * Joins a read to the incomplete TLS record before it. The JDK decrypts in place, and copies a direct buffer in small pieces to
-     * do so; BoringSSL needs a direct one. Netty's own cumulator would also let one buffer grow over all reads of a turn.
+     * Joins a read to the incomplete TLS record before it. The JDK decrypts in place, and copies a direct buffer in
+     * small pieces to do so; BoringSSL needs a direct buffer. Netty's own cumulator would also let one buffer grow over
+     * all reads of a turn.
      */
     private static ByteBuf join(ByteBufAllocator allocator, ByteBuf incomplete, ByteBuf read, boolean direct) {
         try {
@@ -244,7 +247,10 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         ctx.fireUserEventTriggered(event);
     }
 
-    /** Such as by a probe of the port. It bypasses the TLS handler, which would send alerts. */
+    /**
+     * Closes the connection if the peer left during the handshake, as a port probe does. This bypasses the TLS handler,
+     * which would send alerts.
+     */
     private void closeIfHandshakeAbandoned() {
         if (inputEnded && state == State.TLS_HANDSHAKE && step == null) {
             context.close();
@@ -325,7 +331,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         });
     }
 
-    /** On a login thread. Returns what follows on the event loop. */
+    /** Runs one SASL step on a login thread, and returns the action to run next on the event loop. */
     private Runnable saslStep(Callable<byte[]> authenticator) throws Exception {
         if (exchange == null) {
             exchange = listener.sasl.orElseThrow().open(connectionId, local, peer, tlsSession);
@@ -356,7 +362,10 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         }
     }
 
-    /** Runs the work on a login thread, and then its result on the event loop. All steps of a proven broker take its lane. */
+    /**
+     * Runs the work on a login thread, and then its result on the event loop. All steps of a proven broker use the
+     * brokers' lane.
+     */
     private void run(Lane lane, Callable<Runnable> work) {
         if (state == State.ENDED) {
             return;
@@ -382,7 +391,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         try {
             return work.call();
         } catch (Throwable e) {
-            // Errors too: a long name overflows the stack in Kafka's regular expressions.
+            // Catch Errors too: a long name overflows the stack in Kafka's regular expressions.
             return () -> refuse(FailureLog.reasonOf(e), NOTHING);
         }
     }
@@ -416,7 +425,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         }
     }
 
-    /** The delay slows down the guessing of passwords. */
+    /** Refuses the login after a delay, which slows down password guessing. */
     private void refuse(String reason, byte[] response) {
         fail(reason);
         context.executor()
@@ -427,7 +436,7 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
                         TimeUnit.MILLISECONDS);
     }
 
-    /** Closes without writing, so that a peer that does not read cannot delay it. */
+    /** Closes without writing, so that a peer that does not read cannot delay the close. */
     private void abort(String reason) {
         if (state != State.ENDED) {
             fail(reason);

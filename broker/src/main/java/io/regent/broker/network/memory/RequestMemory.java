@@ -26,10 +26,10 @@ public final class RequestMemory {
 
     private final long limitBytes;
     private final AtomicLong held = new AtomicLong();
-    /** At most one entry for each connection. */
+    /** The waiting connections in order of arrival. Each connection has at most one entry. */
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
-    /** Spares {@link #release} the lock while nobody waits. */
+    /** Whether any connection may be waiting. While this is false, {@link #release} skips the lock. */
     private volatile boolean contended;
     /** The sizes of the requests that have their turn. Only as many waiters are woken as fit into the free memory. */
     private long promisedBytes;
@@ -56,7 +56,7 @@ public final class RequestMemory {
     /** @param bytes the size of the request that the waiter wants to read */
     public synchronized void await(Waiter waiter, int bytes) {
         waiting.add(new Waiting(waiter, bytes));
-        // Set before the memory is looked at, so that a concurrent release cannot be missed.
+        // Set the flag before checking the free memory, so that a concurrent release cannot be missed.
         contended = true;
         beginTurns();
     }

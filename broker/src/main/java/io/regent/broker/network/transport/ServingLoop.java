@@ -17,17 +17,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An event loop that also runs short jobs, such as a small Produce, and flushes its connections once a turn. A turn reads the sockets
- * that are ready, runs the jobs that this has brought, and flushes.
+ * An event loop that also runs short jobs, such as a small Produce, to save the switch to a handler thread. Each turn
+ * reads the ready sockets, runs the queued tasks and jobs, and flushes the connections.
  *
- * <p>Any job may block on a disk. So the loop's thread gives up the loop for the length of each job, and counts as any other thread
- * meanwhile. If a job takes long, or announces that it will, a stand-in takes the loop over until the job ends. The stand-in runs no jobs,
- * so it never blocks.
+ * <p>Any job may block on a disk. The loop therefore has two threads: its own thread, and a stand-in that serves the
+ * connections while a job blocks. {@link LoopOwnership} tracks these states:
+ *
+ * <ul>
+ *   <li><b>Owned</b>. The loop's thread owns the loop and runs turns. Starting a job leads to Released.
+ *   <li><b>Released</b>. The loop's thread runs the job, and no thread owns the loop. The end of the job leads back to
+ *       Owned. Handed over follows instead if the job calls {@link Blocking#begins}, or if the stand-in sees the same
+ *       job before and after a full {@link #WATCH_NS}, which takes one to two such intervals.
+ *   <li><b>Handed over</b>. The stand-in owns the loop and runs turns. The end of the job leads to Returning.
+ *   <li><b>Returning</b>. The loop's thread wakes the stand-in and waits. The stand-in finishes its turn and releases
+ *       the loop, which leads to Owned.
+ * </ul>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>At most one thread owns the loop, and {@link #inEventLoop(Thread)} is true only for that thread. Each change of
+ *       owner is a happens-before edge, so state that is confined to the loop needs no lock.
+ *   <li>A job never owns the loop. Like code on any other thread, it reaches a connection by submitting a task.
+ *   <li>The end of a job and a handover race on one compare-and-set, so exactly one of them wins.
+ *   <li>The stand-in runs no jobs, so a blocked job cannot stall it.
+ *   <li>Each job is either run here or passed to {@link Job#runElsewhere}, exactly once. A job is passed on if the
+ *       stand-in owns the loop, the job has waited for {@link #MAX_WAIT_NS}, or the loop is shutting down.
+ *   <li>Every turn ends with a flush, and the loop does not wait for sockets while jobs or flushes are pending.
+ * </ul>
  */
 public final class ServingLoop extends SingleThreadIoEventLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ServingLoop.class);
 
-    /** The stand-in takes over after one to two such intervals. Each costs a wake-up while jobs run. */
+    /** How often the stand-in checks for a blocked job. Each check costs a wake-up while jobs run. */
     static final long WATCH_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** A job that has waited this long shows that one thread is not enough. It also bounds the time between two reads of the sockets. */
@@ -48,7 +70,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
 
     private record Queued(Job job, long sinceNs) {}
 
-    // Confined to the owner.
+    // Only the thread that owns the loop uses these queues.
     private final Queue<Queued> jobs = new ArrayDeque<>();
     private final Queue<Runnable> flushes = new ArrayDeque<>();
 
@@ -117,7 +139,9 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
         return !ownership.isOwner(standIn) && !isShuttingDown();
     }
 
-    /** Runs the job after those that wait. On the loop only. */
+    /**
+     * Queues a job, or passes it to another thread if the loop takes no jobs now. Only the loop's owner may call this.
+     */
     public void add(Job job) {
         if (takesJobs()) {
             jobs.add(new Queued(job, System.nanoTime()));
@@ -126,7 +150,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
         }
     }
 
-    /** Runs this at the end of the turn, before the loop waits. On the loop only. */
+    /** Runs the flush at the end of the turn, before the loop waits. On the loop only. */
     public void flushLater(Runnable flush) {
         flushes.add(flush);
     }
@@ -174,8 +198,8 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
             }
             boolean isFlushDue = nowNs - flushedNs >= FLUSH_NS;
             if (jobs.isEmpty() || isFlushDue) {
-                // These deliver the jobs' responses, and may add jobs: a connection's next request, or a fetch that was
-                // woken.
+                // These tasks deliver the jobs' responses, and may add jobs: a connection's next request, or a fetch
+                // that was woken.
                 runAllTasks(MAX_WAIT_NS);
             }
             if (isFlushDue) {
@@ -211,12 +235,12 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
         }
     }
 
-    /** It submits a task, since a plain wake-up is lost if the stand-in is not waiting yet. */
+    /** Wakes the stand-in with an empty task, since a plain wake-up is lost if the stand-in is not waiting yet. */
     private void wakeStandIn() {
         execute(() -> {});
     }
 
-    /** Called by the loop's thread. Does nothing outside a job. */
+    /** Hands the loop to the stand-in. Called by the loop's thread; has no effect outside a job. */
     private void handOver() {
         if (ownership.handOver(ownership.state())) {
             LockSupport.unpark(standIn);
@@ -253,7 +277,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
             runIo();
             finishTurn();
         } catch (Throwable e) {
-            // If this thread ended, the loop's own would wait for it forever.
+            // The stand-in must survive, or the loop's thread would wait forever to get the loop back.
             EssentialThreads.taskFailed(e);
             LOG.error("Unexpected error in a network thread", e);
         }

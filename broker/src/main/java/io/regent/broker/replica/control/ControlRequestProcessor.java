@@ -80,8 +80,8 @@ final class ControlRequestProcessor {
     }
 
     /**
-     * Stops this broker from following partitions whose ISR the controller removes it from. If it kept fetching, the
-     * leader would expect it to rejoin, and writes would wait for it while it shuts down.
+     * Stops this broker from following partitions once the controller removes it from their ISRs. If the broker kept
+     * fetching, the leader would expect it to rejoin, and writes would wait for it while it shuts down.
      */
     synchronized void prepareShutdown() {
         shuttingDown = true;
@@ -195,7 +195,8 @@ final class ControlRequestProcessor {
         Errors error = stale
                 ? settleKnownEpoch(partition, state, wantedId, ownId)
                 : takeRole(round, partition, state, wantedId);
-        // Also for a known state: a broker that has registered again may be sent its roles unchanged.
+        // Confirm the leader even if the state is not new, because a broker that has registered again may be sent its
+        // roles unchanged.
         if (state.leader() == context.brokerId()) {
             partition.confirmLeader(state.leaderEpoch(), confirmationBy(round.request));
         }
@@ -210,7 +211,10 @@ final class ControlRequestProcessor {
         return new LeaderConfirmation(brokerEpoch, request.controllerId(), request.controllerEpoch());
     }
 
-    /** The controller gives a topic its id without a new epoch; anything else that is not newer is stale. */
+    /**
+     * Handles a state without a newer epoch. Such a state is stale unless it brings a topic id, which the controller
+     * assigns without a new epoch.
+     */
     private static Errors settleKnownEpoch(
             Partition partition, LeaderAndIsrPartitionState state, Optional<Uuid> wantedId, Optional<Uuid> ownId) {
         boolean bringsId = state.leaderEpoch() == partition.leaderEpoch() && wantedId.isPresent() && ownId.isEmpty();
@@ -364,7 +368,7 @@ final class ControlRequestProcessor {
      * are completed.
      */
     synchronized void onLogDirFailure(Collection<TopicPartition> lost) {
-        // First of all, so that none of them serves another request.
+        // Mark the partitions offline first, so that none of them serves another request.
         lost.forEach(partitions::markOffline);
         fetchers.remove(lost);
         lost.forEach(partition -> removal.resigned(partition, OptionalInt.empty()));

@@ -33,13 +33,19 @@ import org.slf4j.LoggerFactory;
  * <p>Any thread may call it. Requests run one at a time: on the caller's thread, or on the executor if they had to wait.
  */
 public final class ControllerEpochGuard {
-    /** Longer than default session (18 s) and socket (30 s) timeouts together: see the class. */
+    /**
+     * How long a request may wait for ZooKeeper. This exceeds the default session (18 s) and socket (30 s) timeouts
+     * together.
+     */
     static final long CONFIRMATION_TIMEOUT_MS = 60_000;
 
     /** A controller has one request under way per broker; more than a few do not come from a controller. */
     static final int MAX_WAITING = 100;
 
-    /** More terms than begin while a broker is without ZooKeeper and still registered. */
+    /**
+     * How far an epoch may exceed the bound. Fewer terms than this begin while a broker is cut off from ZooKeeper but
+     * still registered.
+     */
     static final int MAX_UNCONFIRMED = 32;
 
     private static final long REREAD_MS = 200;
@@ -54,7 +60,10 @@ public final class ControllerEpochGuard {
     private boolean reading;
     private long readsStarted;
 
-    /** How many reads had started when {@link #latest} was last admitted. Only a later read can show that it is forged. */
+    /**
+     * How many reads had started when {@link #latest} was last admitted. Only a later read can show that this epoch is
+     * forged.
+     */
     private long readsBeforeLatest;
 
     /**
@@ -83,7 +92,8 @@ public final class ControllerEpochGuard {
      */
     public synchronized <T> CompletableFuture<T> runIfCurrent(int epoch, Supplier<T> work) {
         Waiting<T> request = new Waiting<>(epoch, readsStarted, System.nanoTime(), work, new CompletableFuture<>());
-        // Only requests of the same epoch must keep their order, so a forged one that waits delays no other.
+        // Only requests of the same epoch must keep their order, so a waiting request with a forged epoch does not
+        // delay other epochs.
         boolean behindItsOwn = waiting.stream().anyMatch(other -> other.epoch == epoch);
         if (behindItsOwn || !tryDecide(request, doubted ? 0 : MAX_UNCONFIRMED)) {
             hold(request);
@@ -95,7 +105,7 @@ public final class ControllerEpochGuard {
         return Math.max(verified, knownEpoch.getAsInt());
     }
 
-    /** Runs or refuses the request, and returns false if that takes a read of ZooKeeper. */
+    /** Runs or refuses the request. Returns false, and does neither, if the decision needs a read of ZooKeeper. */
     private boolean tryDecide(Waiting<?> request, int maxUnconfirmed) {
         int bound = bound();
         if (request.epoch < Math.min(latest, bound)) {
@@ -111,7 +121,10 @@ public final class ControllerEpochGuard {
         return true;
     }
 
-    /** Confirmed and unconfirmed epochs have a limit each, so that forged ones leave room for the real controller's request. */
+    /**
+     * Confirmed and unconfirmed epochs have a limit each, so that forged requests leave room for the real controller's
+     * request.
+     */
     private void hold(Waiting<?> request) {
         int bound = bound();
         long ofSameKind = waiting.stream()
@@ -125,7 +138,7 @@ public final class ControllerEpochGuard {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // both outcomes go to settle()
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles both success and failure.
     private void readIfNeeded() {
         if (!reading) {
             reading = true;

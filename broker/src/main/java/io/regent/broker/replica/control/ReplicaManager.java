@@ -82,12 +82,12 @@ public final class ReplicaManager implements AutoCloseable {
     /**
      * What replication needs of the rest of the broker.
      *
-     * @param isrChanges to the controller
+     * @param isrChanges sends ISR changes to the controller
      * @param brokerEpoch this broker's present epoch: the czxid of its registration
      * @param allowsWrites see {@link PartitionContext}
      * @param scheduler started already; closed by the caller, after this manager
-     * @param sensors likewise
-     * @param traffic likewise
+     * @param sensors closed by the caller, after this manager
+     * @param traffic closed by the caller, after this manager
      * @param replicaSelector replica.selector.class, made and configured; empty for none
      */
     public record Environment(
@@ -144,8 +144,8 @@ public final class ReplicaManager implements AutoCloseable {
         context.metadata()
                 .addListener((now, deleted) ->
                         fetchers.onMetadata(now, context.settings().interBrokerListener()));
-        // Half the lag time, so that a follower leaves the ISR after one and a half lag times at the latest, as in
-        // Kafka.
+        // Check every half lag time, so that a follower leaves the ISR after one and a half lag times at the latest, as
+        // in Kafka.
         long shrinkIntervalMs = Math.max(1, context.settings().lagTimeMaxMs() / 2);
         tasks.add(scheduler.schedule("isr-expiration", this::shrinkIsrs, 0, shrinkIntervalMs));
     }
@@ -173,7 +173,7 @@ public final class ReplicaManager implements AutoCloseable {
         }
     }
 
-    /** To be given to {@link LogManager#startup}. */
+    /** Returns the listener to pass to {@link LogManager#startup}. */
     public LogDirFailureListener logDirFailureListener() {
         return (logDir, lost) -> control.onLogDirFailure(lost);
     }
@@ -221,7 +221,10 @@ public final class ReplicaManager implements AutoCloseable {
         });
     }
 
-    /** Leaves the work to another thread if it would wait for a disk. It must be harmless after later requests of the controller. */
+    /**
+     * Leaves the work to another thread if it would wait for a disk. The work must be harmless even if it runs after
+     * later requests of the controller.
+     */
     private void update(StalledWrites stalled, Partition partition, Consumer<Partition> work) {
         if (stalled.holdUp(partition)) {
             context.operations().afterStalledWrite(() -> guarded(partition, work));
@@ -237,7 +240,7 @@ public final class ReplicaManager implements AutoCloseable {
 
     private <T> CompletableFuture<T> ifEpochsAreCurrent(AbstractControlRequest request, Supplier<T> work) {
         long ownEpoch = context.brokerEpoch().getAsLong();
-        // A newer epoch is this broker's too: the controller may see a registration before this broker does
+        // A newer broker epoch is accepted, because the controller may see a registration before this broker does
         // (KAFKA-9839).
         if (request.brokerEpoch() != AbstractControlRequest.UNKNOWN_BROKER_EPOCH && request.brokerEpoch() < ownEpoch) {
             return CompletableFuture.failedFuture(new StaleBrokerEpochException(

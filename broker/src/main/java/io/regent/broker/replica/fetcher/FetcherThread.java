@@ -28,15 +28,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches partitions from one leader in a loop.
+ * Fetches partitions from one leader in a loop. Each iteration applies the queued assignments and removals, lets
+ * {@link FollowedPartitions} update the fetch session, and enters one of the first three states:
  *
- * <p>The thread owns its partitions' states. Other threads queue changes, which it applies before each fetch. A fetch
- * may wait at the leader for data. When partitions are assigned meanwhile, it is abandoned and sent again with them,
- * since writes with acks=all to a new leader wait for its followers. The wait also ends when a failed partition is due
- * for a retry.
+ * <ul>
+ *   <li><b>Idle</b>, if the session is empty because no partition is assigned or all are paused or throttled. The
+ *       thread sleeps until a change is queued or a partition may be ready.
+ *   <li><b>Brief fetch</b>, within {@link #UNSETTLED_MS} of the last assignment. The leader may hold the fetch only for
+ *       a short time, and further assignments wait for the response.
+ *   <li><b>Long fetch</b>, otherwise. The leader may hold the fetch for the configured wait, but not beyond the next
+ *       retry of a paused partition. A new assignment abandons the fetch once {@link #GRACE_MS} have passed since the
+ *       iteration began, because writes with acks=all to a new leader wait for its followers. A removal does not
+ *       abandon a fetch.
+ *   <li><b>Backing off</b>, after the whole iteration has failed. All partitions are told that their leader is not
+ *       responding. The pause grows exponentially with consecutive failures, and a queued change ends it early.
+ *   <li><b>Closed</b>, from any state after {@link #initiateClose}. Any fetch is abandoned, and the thread closes its
+ *       connection and ends.
+ * </ul>
  *
- * <p>Only a wait is abandoned, never a response that has begun to arrive. The fetch that replaces it is a brief one, which is not
- * abandoned either. So replication advances however slow the link or the leader's disk is, and however often partitions are assigned.
+ * <p>A response is applied partition by partition, and then the next iteration begins. An error in one partition pauses
+ * only that partition.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>Only this thread changes the fetch states and the session. Queued changes are applied in order, between
+ *       fetches. A response may therefore contain a partition whose removal is queued; {@link FollowerLog} rejects the
+ *       write if the partition has a newer leader epoch or fetcher.
+ *   <li>At most one request is in flight. After a failed or abandoned fetch, the next request is a full fetch, because
+ *       the state of the leader's session is unknown.
+ *   <li>An assignment never abandons a response that has begun to arrive, and an abandoned fetch is followed by a brief
+ *       fetch. Replication therefore advances on a slow link or disk, however often partitions are assigned.
+ *   <li>No error ends the thread, because no other thread would fetch its partitions.
+ * </ul>
  */
 public final class FetcherThread implements PartitionFetcher, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(FetcherThread.class);
@@ -51,20 +75,26 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     private static final long GRACE_MS = 2;
 
     /**
-     * Partitions are often assigned in several batches, and each abandoned fetch costs a new connection and session. So
-     * for this long after an assignment fetches wait only briefly, and are not abandoned.
+     * How long fetches stay brief after an assignment. Partitions often arrive in several batches, and each abandoned
+     * fetch would cost a new connection and session.
      */
     private static final long UNSETTLED_MS = 500;
 
-    /** The brief wait grows from the first to the second of these, as the next batch is likeliest right after the last. */
+    /**
+     * The brief wait grows from this minimum to the maximum below, because further assignments are likeliest right
+     * after the last.
+     */
     private static final long MIN_BRIEF_WAIT_MS = 2;
 
     private static final long MAX_BRIEF_WAIT_MS = 10;
 
-    /** The brief wait is this part of the time since the assignment. */
+    /** The brief wait is the time since the last assignment divided by this number. */
     private static final int BRIEF_WAIT_DIVISOR = 4;
 
-    /** It is longer with many partitions, since a leader that runs Kafka reads them all for each fetch. */
+    /**
+     * The brief wait lasts at least 1 ms per this many partitions, because a Kafka leader reads all partitions for each
+     * fetch.
+     */
     private static final int PARTITIONS_PER_WAIT_MS = 250;
 
     private final LeaderEndpoint leader;
@@ -192,7 +222,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         }
     }
 
-    /** The thread survives every error: no other thread fetches its partitions. */
+    /** Runs one iteration and catches every error. */
     private void fetchGuarded() {
         try {
             fetchOnce();
@@ -276,7 +306,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         wakeUp.clear();
         for (Runnable next = nextChange(); next != null; next = nextChange()) {
             next.run();
-            // Removed only now, so that a change that failed is applied again.
+            // Dequeue the change only after it has succeeded, so that a failed change is retried.
             synchronized (this) {
                 changes.remove();
             }
@@ -315,7 +345,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     @Override
     public void awaitClose(long timeoutMs) throws InterruptedException {
         if (!ended.await(timeoutMs, TimeUnit.MILLISECONDS)) {
-            // Not interrupted: that would close the file that it writes to.
+            // The thread is not interrupted, because that would close the file that it writes to.
             LOG.warn("Fetcher {} did not stop within {} ms; continuing the shutdown", thread.getName(), timeoutMs);
         }
     }

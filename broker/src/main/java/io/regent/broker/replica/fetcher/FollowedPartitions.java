@@ -28,20 +28,20 @@ final class FollowedPartitions {
     private static final long THROTTLE_PAUSE_MS = 50;
 
     /**
-     * How often all log starts are compared with those reported, which finds the ones that retention has moved here. One that follows
-     * the leader's, as for DeleteRecords, is reported with the next fetch.
+     * How often all log start offsets are checked for changes by local retention. A change that follows the leader, as
+     * for DeleteRecords, is reported with the next fetch.
      */
     private static final long LOG_START_CHECK_MS = 10_000;
 
     private static final class Followed {
         private final Partition replica;
 
-        /** Tells apart those that are due at the same time. */
+        /** Breaks ties between partitions that are due at the same time. */
         private final long number;
 
         private volatile FetchState state;
 
-        /** Its key among the paused; changed only while it is not one of them. */
+        /** The sort key in the set of paused partitions. It must not change while the partition is in that set. */
         private long dueMs;
 
         Followed(Partition replica, long number, FetchState state) {
@@ -59,13 +59,13 @@ final class FollowedPartitions {
             Comparator.<Followed>comparingLong(each -> each.dueMs).thenComparingLong(each -> each.number));
     private final Set<Followed> lagging = ConcurrentHashMap.newKeySet();
 
-    /** Some of the lagging ones. */
+    /** The lagging partitions that the replication throttle holds back. */
     private final Set<Followed> throttled = new HashSet<>();
 
-    /** Those that fail repeatedly. */
+    /** The partitions that fail repeatedly. */
     private final Set<Followed> failing = new HashSet<>();
 
-    /** Empty when it is out of date. */
+    /** The cached lag of each partition; empty when the cache is out of date. */
     private Optional<ImmutableMap<TopicPartition, Long>> lags = Optional.empty();
 
     private long added;
@@ -140,7 +140,7 @@ final class FollowedPartitions {
         }
     }
 
-    /** Removes it if this broker does not have its log any more. */
+    /** Returns whether this broker still has the partition's log, and stops following the partition if not. */
     private boolean isStillHere(Followed followed) {
         boolean here = followed.replica.log().isPresent();
         if (!here) {
@@ -201,7 +201,10 @@ final class FollowedPartitions {
         all.values().forEach(followed -> followed.replica.setLeaderResponding(false));
     }
 
-    /** Lets each partition take its place anew: an unexpected error may have left one neither paused nor in the session. */
+    /**
+     * Pauses all partitions, so that {@link #prepare} places them again. An unexpected error may have left a partition
+     * neither paused nor in the session.
+     */
     void recover() {
         all.values().forEach(this::pause);
     }
@@ -224,7 +227,7 @@ final class FollowedPartitions {
         return failing.size();
     }
 
-    /** The same map for as long as no lag changes. */
+    /** Returns the lag of each partition. The same instance is returned until a lag changes. */
     ImmutableMap<TopicPartition, Long> lags() {
         if (lags.isEmpty()) {
             lags = Optional.of(ImmutableMap.copyOf(Maps.transformValues(all, each -> each.state.lag())));

@@ -30,7 +30,7 @@ public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch,
     public LogAppendInfo replicate(MemoryRecords records, long leaderHighWatermark, long leaderLogStart) {
         return whileFollowing(log -> {
             LogAppendInfo info = FollowerAppend.append(log, records, leaderEpoch, this::restartAt);
-            // Both take the log's lock, so they are called only for a change.
+            // Both updates take the log's lock, so they are skipped if nothing changes.
             if (Math.min(leaderHighWatermark, log.logEndOffset()) != log.highWatermark()) {
                 log.maybeUpdateHighWatermark(leaderHighWatermark);
             }

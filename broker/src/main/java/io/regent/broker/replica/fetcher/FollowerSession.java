@@ -20,8 +20,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
- * The follower's side of a fetch session (KIP-227): what it wants to fetch, and what of that the leader has yet to be told. A request
- * and its response cost as much as they contain. Only a full request lists all partitions. One thread owns it; it does no IO.
+ * The follower's side of a fetch session (KIP-227): the positions to fetch from, and the changes not yet sent to the
+ * leader. The cost of a fetch depends on its content, not on the session's size. Only a full request lists all
+ * partitions. One thread owns it; it does no IO.
  */
 final class FollowerSession {
     /** The newest Fetch version that names topics instead of giving their ids. */
@@ -44,10 +45,12 @@ final class FollowerSession {
     private static final class Entry {
         private final TopicPartition partition;
 
-        /** Null if it is to be forgotten. */
+        /** The position to fetch from, or null if the partition is to leave the session. */
         private Position wanted;
 
-        /** Null if the leader does not have it. */
+        /**
+         * The name by which the leader's session knows the partition, or null if the partition is not in that session.
+         */
         private WireName sentAs;
 
         private boolean isChanged;
@@ -59,7 +62,10 @@ final class FollowerSession {
 
     private final int partitionMaxBytes;
 
-    /** The one that advanced longest ago is first: only the first of a fetch is sure to get a batch that is larger than the limit. */
+    /**
+     * The partitions, least recently advanced first, because the leader returns an oversized batch only for a fetch's
+     * first partition with data.
+     */
     private final LinkedHashMap<TopicPartition, Entry> entries = new LinkedHashMap<>();
 
     private final Map<WireName, Entry> atLeader = new HashMap<>();
@@ -166,7 +172,10 @@ final class FollowerSession {
         return usesIds ? new WireName(topicId, "", partition) : new WireName(Uuid.ZERO_UUID, topic, partition);
     }
 
-    /** A topic is listed again if another came between, which keeps the order. */
+    /**
+     * Adds a partition to the request. A topic may be listed more than once, so that the order of the partitions is
+     * kept.
+     */
     private void list(WireName name, Position position, List<FetchTopic> topics) {
         if (topics.isEmpty()
                 || !topics.getLast().topicId().equals(name.topicId())

@@ -35,7 +35,7 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
      */
     private static final int RETRIES_PER_BACKOFF_STEP = 3;
 
-    /** Consecutive failures before one is logged; they take about a tenth of a second. */
+    /** The number of consecutive failures after which a failure is logged. That many take about a tenth of a second. */
     static final int LASTING_FAILURES = 4 * RETRIES_PER_BACKOFF_STEP;
 
     /** A step of one partition. An exception affects no other partition. */
@@ -68,7 +68,10 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
         return new FollowerLog(partition, context.logs(), state.leaderEpoch(), state.assignment());
     }
 
-    /** Checks that the log still ends at the fetched offset, changes it and reads its new end, all as its only writer. */
+    /**
+     * Checks that the log still ends at the fetched offset, and applies the change. No other fetcher can write to the
+     * log meanwhile.
+     */
     private FetchState change(Partition partition, FetchState state, Function<PartitionLog, FetchState> work) {
         return ownLog(partition, state).whileFollowing(log -> {
             if (log.logEndOffset() == state.offset()) {
@@ -103,7 +106,7 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
         });
     }
 
-    /** Catches an {@link Error} too, so that only this partition pauses, and not all of the thread. */
+    /** Catches an {@link Error} too, so that only this partition pauses, and not the whole fetcher. */
     private FetchState guarded(Partition partition, FetchState state, Step step) {
         try {
             return step.take();
@@ -111,8 +114,8 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
             LOG.debug(
                     "Dropped a fetch response for {}: the partition has a newer leader epoch or fetcher", partition, e);
         } catch (Throwable e) {
-            // Logged once, however often it is repeated. After a failure of the log directory the partition is removed
-            // from its fetcher.
+            // Only the first of consecutive failures is logged as an error. After a failure of the log directory the
+            // partition is removed from its fetcher.
             LOG.atLevel(state.failures() == 0 ? Level.ERROR : Level.DEBUG)
                     .setCause(e)
                     .log("Failed to replicate {} at offset {}; retrying", partition.topicPartition(), state.offset());
@@ -125,7 +128,10 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
         return state.failed(context.time().milliseconds() + pauseMs);
     }
 
-    /** Usual while a new leader does not know of its role yet. Logged when that takes long. */
+    /**
+     * Pauses a partition for which the leader returned an error. That is normal until a new leader learns its role, so
+     * only lasting errors are logged.
+     */
     private FetchState refused(Partition partition, FetchState state, Errors error) {
         LOG.atLevel(state.failures() == LASTING_FAILURES ? Level.INFO : Level.DEBUG)
                 .log(
@@ -219,8 +225,8 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
     }
 
     /**
-     * The leader's log ends before this one (after an unclean election), or starts after the end of this one (after
-     * retention).
+     * Handles OFFSET_OUT_OF_RANGE. The leader's log either ends before the local log end (after an unclean election) or
+     * starts beyond it (after retention).
      */
     private FetchState restart(Partition partition, FetchState state) throws IOException {
         TopicPartition topicPartition = partition.topicPartition();

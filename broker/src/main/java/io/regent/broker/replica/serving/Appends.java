@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Appends records to partitions that this broker leads, and responds as the producer's acks require: at once, or with
- * acks=all when the ISR has them (see {@link CommitWaits}). Any thread may call it that holds no partition's lock.
- * It never blocks on other brokers.
+ * acks=all when the ISR has them (see {@link CommitWaits}). Callers must hold no partition's lock. This class never
+ * blocks on other brokers.
  */
 public final class Appends {
     private static final Logger LOG = LoggerFactory.getLogger(Appends.class);
@@ -115,7 +115,7 @@ public final class Appends {
                 outOfOrder |= isOutOfOrder(write);
             }
         }
-        // After all appends, so that a woken fetch finds them all.
+        // Wake the readers only after all appends, so that a woken fetch finds all the records.
         for (PartitionWrite write : request.writes()) {
             if (write.appended != null) {
                 wakeReaders(write.id(), write.appended.highWatermarkRose());
@@ -171,7 +171,11 @@ public final class Appends {
         return write.response().error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER;
     }
 
-    /** Holds the batches that came early. @return runs {@code whenDone} once it has been run itself and they are done */
+    /**
+     * Holds the batches that arrived ahead of their sequence.
+     *
+     * @return a callback; {@code whenDone} runs once that callback has run and all held batches are done
+     */
     private Runnable afterEarlyBatches(AppendRequest request, Runnable whenDone) {
         List<PartitionWrite> early = request.writes().stream()
                 .filter(write -> isOutOfOrder(write)
@@ -217,8 +221,8 @@ public final class Appends {
     }
 
     /**
-     * The same, but refused with NOT_LEADER_OR_FOLLOWER if this broker has followed another leader since the given
-     * leader epoch: the records were then derived from an outdated state.
+     * Appends records of a coordinator, but fails with NOT_LEADER_OR_FOLLOWER if this broker has followed another
+     * leader since the given leader epoch: the records were then derived from an outdated state.
      */
     public Partition.Appended appendOfCoordinator(
             TopicPartition topicPartition,

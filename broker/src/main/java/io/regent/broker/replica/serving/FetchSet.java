@@ -27,14 +27,43 @@ import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.FetchParams;
 
 /**
- * The partitions that one client fetches: those of its session, or of a single request. A request costs as much as has changed, since
- * only due slots are read.
+ * The partitions that one client fetches, either in a session or in a single request. Each partition has a
+ * {@link FetchSlot}. Only due slots are read, so the cost of a request depends on what has changed and not on the size
+ * of the set.
  *
- * <p>A slot is due when a request names it or its partition reports a change. It stays due while it has an error, unread records or
- * unsent news, and while its follower is outside the ISR.
+ * <p>The set is in one of these states:
  *
- * <p>A request calls {@link #update} and {@link #read}; if that finds too little, {@link #await} and later {@link #readAgain}; and in the
- * end {@link #send} or {@link #discard}. The caller holds this object's monitor, from each read until the step after it.
+ * <ul>
+ *   <li><b>Idle</b>. No request is being served. A request calls {@link #update} and, in a session, {@link #forget}.
+ *       Its {@link #read} then leads to Read.
+ *   <li><b>Read</b>. The due slots hold the results of a read. {@link #send} and {@link #discard} lead to Idle. If the
+ *       read found too little, {@link #await} drops the results and leads to Waiting.
+ *   <li><b>Waiting</b>. A {@link FetchWait} counts the bytes that become available. When the wait ends,
+ *       {@link #readAgain} leads to Read, or {@code discard} to Idle. The {@code update} of a later request also ends
+ *       the wait, and the earlier request must not use the set afterwards.
+ *   <li><b>Suspended</b>. {@link #suspend} has ended the subscriptions of an idle set. The next request reads all slots
+ *       and subscribes again.
+ *   <li><b>Closed</b>, from any state after {@link #close}. A request in progress can still read and send, but the set
+ *       never subscribes or waits again.
+ * </ul>
+ *
+ * <p>A slot becomes due when a request names it, its partition reports a change, or the client's right to read its
+ * topic changes. All slots become due when a request finds that the {@link Basis} has changed or
+ * {@link #SWEEP_INTERVAL_MS} has passed. A slot stops being due only when a read finds no error, no unread records and
+ * no unsent high watermark or log start. For a follower, the follower must also be in the ISR.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>No change is missed: a slot is subscribed, and its mark cleared, before it is read. A change during or after
+ *       the read marks the slot again.
+ *   <li>Only {@code send} records what the client has been told, so a discarded result is read again.
+ *   <li>Rights are checked, and a follower's progress is recorded, only in the first read of a request. A refused slot
+ *       is not subscribed. For slots that are not due, an {@link IdleSpell} keeps the follower caught up.
+ *   <li>At most one request waits on the set.
+ *   <li>This object's monitor guards the set. The caller holds the monitor from each read through the following
+ *       {@code send}, {@code discard} or {@code await}. Threads that report changes mark slots without the monitor.
+ * </ul>
  */
 public final class FetchSet {
 
@@ -44,7 +73,10 @@ public final class FetchSet {
     /** Heap of one topic, without its name. */
     public static final int TOPIC_BYTES = 200;
 
-    /** How often all slots are read, for what no partition reports, such as another choice of a replica selector. */
+    /**
+     * How often all slots are read, to catch changes that no partition reports, such as another choice of a replica
+     * selector.
+     */
     private static final long SWEEP_INTERVAL_MS = 30_000;
 
     private static final short FIRST_WITH_TOPIC_IDS = 13;
@@ -56,7 +88,7 @@ public final class FetchSet {
             return new Key(id, id.equals(Uuid.ZERO_UUID) ? name : null);
         }
 
-        /** A name counts since the client chooses it, also for a topic that does not exist. */
+        /** The name's length is counted because the client chooses the name, even for a topic that does not exist. */
         int heldBytes() {
             return TOPIC_BYTES + (name == null ? 0 : name.length());
         }
@@ -66,7 +98,7 @@ public final class FetchSet {
         final Uuid id;
         final Map<Integer, FetchSlot> slots = new HashMap<>();
 
-        /** Null while this broker does not know the id. */
+        /** The topic's name, or null while this broker does not know the topic id. */
         String name;
 
         boolean denied;
@@ -77,7 +109,7 @@ public final class FetchSet {
         }
     }
 
-    /** What a session's requests must agree in for an earlier read to remain valid. */
+    /** The values that must stay the same between requests for an earlier read to remain valid. */
     private record Basis(int replicaId, long replicaEpoch, FetchIsolation isolation, long metadataUpdates) {}
 
     private final Fetches fetches;
@@ -90,7 +122,7 @@ public final class FetchSet {
     private long heldBytes;
     private long nextRank;
 
-    /** Null if the next request has to read all slots. */
+    /** The basis of the last read, or null if the next request has to read all slots. */
     private Basis basis;
 
     private long sweptMs;
@@ -105,7 +137,7 @@ public final class FetchSet {
         return size;
     }
 
-    /** About how much heap it takes. */
+    /** The approximate heap usage of this set. */
     public long heldBytes() {
         return heldBytes;
     }
@@ -204,7 +236,7 @@ public final class FetchSet {
     /** Who may read what, for one request. */
     public interface Admission {
 
-        /** False saves the look at each topic. It must be the same for all requests of a set. */
+        /** Whether each topic must be authorized. The result must be the same for all requests of a set. */
         boolean isRestricted();
 
         /** @param topics may contain null, for an unknown topic id */
@@ -214,7 +246,7 @@ public final class FetchSet {
     }
 
     /**
-     * The first read of a request. For a follower it also shows the leader how far that has come.
+     * The first read of a request. For a follower it also records the replication progress.
      *
      * @return whether to respond now, rather than wait
      */
@@ -331,7 +363,8 @@ public final class FetchSet {
     }
 
     /**
-     * Waits for more than the last read found. That is not kept, as it takes several times the memory.
+     * Waits for more data. The results of the last read are dropped, because keeping them would multiply the memory of
+     * a waiting fetch.
      *
      * @param respond runs once, on the executor, when the wait has ended
      */
@@ -341,7 +374,7 @@ public final class FetchSet {
         wait.begin();
         due.waiting = wait;
         List<FetchSlot> slots = due.collect();
-        // An executor that responds on this thread changes the list.
+        // Iterate by index, because an executor that responds on this thread changes the list.
         for (int i = 0; i < slots.size() && !wait.hasEnded(); i++) {
             slots.get(i).countFor(wait);
         }
@@ -357,7 +390,7 @@ public final class FetchSet {
         return bytes;
     }
 
-    /** What was asked of the partitions of the last read. */
+    /** The requested positions and limits of the partitions in the last read. */
     public Map<TopicIdPartition, FetchRequest.PartitionData> wanted() {
         Map<TopicIdPartition, FetchRequest.PartitionData> wanted = new HashMap<>();
         due.collected().forEach(slot -> wanted.put(slot.id, slot.wanted));
@@ -365,9 +398,10 @@ public final class FetchSet {
     }
 
     /**
-     * The news of the last read, which count as sent. Refused partitions come last.
+     * Returns the changes that the last read found, and marks them as sent. Refused partitions come last.
      *
-     * @param rotate whether partitions with records move to the end of the order, so that the others are read first next time
+     * @param rotate whether partitions with records move to the end of the order, so that the others are read first
+     *     next time
      */
     public List<FetchableTopicResponse> send(FetchParams params, boolean rotate) {
         List<FetchableTopicResponse> response = new ArrayList<>();
@@ -403,7 +437,7 @@ public final class FetchSet {
         slot.markSent();
     }
 
-    /** Lets go of what the last read found, if there was one. What was not sent stays due. */
+    /** Drops the results of the last read, if any. Slots with unsent changes stay due. */
     public void discard() {
         due.waiting = null;
         due.removeIf(slot -> {
@@ -421,7 +455,7 @@ public final class FetchSet {
         }
     }
 
-    /** Ends the subscriptions until the next request, unless a request waits. Takes the monitor itself. */
+    /** Ends the subscriptions until the next request, unless a request is waiting. */
     public synchronized void suspend() {
         if (due.waiting == null && subscriptions > 0) {
             unsubscribeAll();
@@ -433,7 +467,7 @@ public final class FetchSet {
         topics.values().forEach(topic -> topic.slots.values().forEach(this::unsubscribe));
     }
 
-    /** Ends the subscriptions, and a wait. A request that is under way still gets its response. Takes the monitor itself. */
+    /** Ends the subscriptions and any wait. A request in progress still gets its response. */
     public synchronized void close() {
         closed = true;
         unsubscribeAll();

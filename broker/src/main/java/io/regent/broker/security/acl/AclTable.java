@@ -32,9 +32,9 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 
 /**
- * The ACLs in force on this broker, and the decisions by them, which are those of Kafka's {@link StandardAuthorizer}.
+ * The ACLs in force on this broker, which Kafka's {@link StandardAuthorizer} evaluates.
  *
- * <p>One thread changes it, at a cost in proportion to the change; any thread reads it without a lock.
+ * <p>One thread changes the table, at a cost in proportion to the change; any thread reads it without a lock.
  */
 final class AclTable {
     private static final String SUPER_USERS = StandardAuthorizer.SUPER_USERS_CONFIG;
@@ -48,12 +48,12 @@ final class AclTable {
     private final boolean allowsEveryone;
     private final Map<ResourcePattern, Set<AccessControlEntry>> byResource = new ConcurrentHashMap<>();
 
-    /** The ids are those by which {@link #decisions} knows the ACLs. */
+    /** The ACLs of each principal, with the ids by which {@link #decisions} knows them. */
     private final Map<String, Map<AclBinding, Uuid>> byPrincipal = new ConcurrentHashMap<>();
 
     private long lastId;
 
-    /** @throws ConfigException if one of the two keys has an invalid value */
+    /** @throws ConfigException if super.users or allow.everyone.if.no.acl.found has an invalid value */
     AclTable(Map<String, ?> config) {
         Object everyone = config.get(ALLOW_EVERYONE);
         allowsEveryone =
@@ -95,7 +95,7 @@ final class AclTable {
             Sets.difference(before, after).forEach(entry -> removed.add(new AclBinding(resource, entry)));
             byResource.compute(resource, (same, old) -> after.isEmpty() ? null : Set.copyOf(after));
         });
-        // Readers see each step. In this order none allows what is denied both before and after the change.
+        // Readers see each step. In this order no step allows what is denied both before and after the change.
         added.stream().filter(acl -> !allows(acl)).forEach(this::add);
         added.stream().filter(AclTable::allows).forEach(this::add);
         removed.stream().filter(AclTable::allows).forEach(this::remove);
@@ -129,8 +129,9 @@ final class AclTable {
     }
 
     /**
-     * Makes every name sort after the wildcard, and keeps what is a prefix of what. With names that sort before it, StandardAuthorizer
-     * 3.9.2 throws or loops forever: an ACL for the group {@code $Other} is enough to hang a request for {@code $Default}.
+     * Makes every name sort after the wildcard, and preserves prefix relations. With names that sort before the
+     * wildcard, StandardAuthorizer 3.9.2 throws or loops forever: an ACL for the group {@code $Other} is enough to hang
+     * a request for {@code $Default}.
      */
     private static ResourcePattern escaped(ResourcePattern resource) {
         String name = resource.name();
@@ -144,7 +145,8 @@ final class AclTable {
     }
 
     List<AuthorizationResult> authorize(AuthorizableRequestContext context, List<Action> actions) {
-        // AuditedAuthorizer logs the decisions. StandardAuthorizer would log them again, unescaped and at any rate.
+        // AuditedAuthorizer logs the decisions. StandardAuthorizer would log them again, unescaped and without a rate
+        // limit.
         return decisions.authorize(
                 context,
                 actions.stream()

@@ -42,10 +42,12 @@ public final class Authorizers {
 
     private static final String KEY = ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG;
 
-    /** How often a start that waits for its authorizer says so. */
+    /** How often the broker logs that it is still waiting for its authorizer. */
     private static final long REPORT_MS = 10_000;
 
-    /** Ends the start of an authorizer that waits for this very broker. */
+    /**
+     * The limit on an authorizer's start. Without it, an authorizer that waits for this very broker would hang forever.
+     */
     private static final long MAX_START_MS = 10 * 60 * 1_000;
 
     /** What an authorizer knows of its broker. No listener starts before the authorizer is ready. */

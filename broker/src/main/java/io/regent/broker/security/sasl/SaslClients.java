@@ -19,9 +19,15 @@ import org.apache.kafka.common.security.authenticator.SaslClientAuthenticator;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
-/** Makes the logins of a broker's connections to one listener of the others. It keeps their credentials fresh until closed. Any thread. */
+/**
+ * Creates the SASL logins for connections to one listener of other brokers, and refreshes their credentials until
+ * closed. Thread-safe.
+ */
 public final class SaslClients implements AutoCloseable {
-    /** By this client id a listener knows that a login should not wait for those of clients. */
+    /**
+     * The client id by which a listener recognizes a node's login, so that it does not queue behind the logins of
+     * clients.
+     */
     public static final String CLIENT_ID = "regent-node";
 
     private final Builder builder;
@@ -51,10 +57,10 @@ public final class SaslClients implements AutoCloseable {
     }
 
     /**
-     * May block for a DNS query.
+     * Begins a login. This may block on a DNS query.
      *
-     * @param host as the broker advertises it. Kerberos finds the broker's principal by it, or as in Kafka by its name if it is an IP
-     *     address
+     * @param host the broker's advertised host, from which Kerberos derives the broker's principal. As in Kafka, an IP
+     *     address is first resolved to a name
      */
     public ClientExchange open(String host, int port) {
         InetAddress address = kerberos && InetAddresses.isInetAddress(host)

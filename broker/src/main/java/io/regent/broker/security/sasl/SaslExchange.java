@@ -8,9 +8,11 @@ import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * One side of the SASL logins of one connection. Bytes are as on the wire, each frame with its size; TLS is the caller's.
+ * One side of the SASL logins of one connection. Bytes are as on the wire, each frame with its size; the caller handles
+ * TLS.
  *
- * <p>One thread at a time. A step may block, in a callback handler or for Kerberos' KDC. After an exception the connection must be closed.
+ * <p>One thread at a time. A step may block, in a callback handler or for Kerberos' KDC. After an exception the
+ * connection must be closed.
  */
 public abstract sealed class SaslExchange implements AutoCloseable permits ClientExchange, ServerExchange {
     final MemorySocket socket;

@@ -82,7 +82,8 @@ public final class SaslServers implements AutoCloseable {
             handlerValues.put(TOKEN_VALIDATOR_KEY, SignedTokenValidator.class);
         }
         builder.logIn(handlerValues);
-        // Only now, since login modules register their mechanisms when they are loaded.
+        // Check the mechanisms only after the login, since login modules register their mechanisms when they are
+        // loaded.
         for (String mechanism : mechanisms) {
             provideBuiltIn(mechanism);
             if (!isProvided(mechanism)) {
@@ -154,7 +155,7 @@ public final class SaslServers implements AutoCloseable {
         }
     }
 
-    /** @param tlsSession after its handshake, for the principal builder */
+    /** @param tlsSession the established TLS session, for the principal builder */
     public ServerExchange open(
             String connectionId, InetAddress local, InetSocketAddress peer, Optional<SSLSession> tlsSession) {
         MemorySocket socket = new MemorySocket(MemorySocket.named(local.getHostAddress(), local), peer, tlsSession);

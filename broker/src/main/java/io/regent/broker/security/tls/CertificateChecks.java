@@ -17,11 +17,11 @@ import org.apache.kafka.common.security.auth.SslEngineFactory;
 
 /** Finds what is wrong with the key stores and trust stores of a broker's listeners. Reads the files; any thread. */
 public final class CertificateChecks {
-    /** Long enough to get a certificate by a manual process. */
+    /** How long before a certificate's expiry the warnings begin. This leaves time for a manual renewal. */
     public static final Duration WARNING_PERIOD = Duration.ofDays(30);
 
     /**
-     * @param fatal whether a broker does not start with it, neither Kafka's nor Regent's
+     * @param fatal whether the problem prevents both Kafka and Regent from starting
      * @param message names the listener, the key, the file and what is wrong; never a password
      */
     public record Finding(boolean fatal, String message) {}
@@ -58,7 +58,10 @@ public final class CertificateChecks {
         }
     }
 
-    /** Another factory may give the keys of stores another meaning. */
+    /**
+     * Finds why the stores cannot be loaded. This is skipped with a custom engine factory, which may interpret the
+     * store keys differently.
+     */
     private List<String> loadFailures() {
         return hasOwnFactory()
                 ? List.of()
@@ -122,7 +125,7 @@ public final class CertificateChecks {
                         .toList());
     }
 
-    /** Trust stores often keep authorities that have expired, which matters only if no other is left. */
+    /** Trust stores often keep authorities that have expired, which matters only if no valid authority is left. */
     private List<String> invalid(SslEngineFactory engines) {
         List<String> found = new ArrayList<>();
         for (Store store : Store.values()) {
@@ -171,7 +174,7 @@ public final class CertificateChecks {
         try {
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(engines.truststore());
-            // The key exchange that Java names for TLS 1.3.
+            // "UNKNOWN" is Java's name for the key exchange of TLS 1.3.
             ((X509TrustManager) trust.getTrustManagers()[0])
                     .checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
             return Optional.empty();

@@ -14,9 +14,10 @@ import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.SslFactory;
 
 /**
- * Makes the TLS engines of one listener, or of the connections to one. Any thread.
+ * Makes the TLS engines of one listener, or of the connections to a listener. Any thread.
  *
- * <p>Kafka's factory is not thread-safe, so a renewal makes a new one. {@link #newEngine} never waits while files are read.
+ * <p>Kafka's factory is not thread-safe, so a renewal makes a new factory. {@link #newEngine} never waits while files
+ * are read.
  */
 public final class TlsContext implements AutoCloseable {
     /** Makes the engine of one connection. */
@@ -30,7 +31,10 @@ public final class TlsContext implements AutoCloseable {
     public interface Substitute {
         Substitute NONE = (configured, values) -> Optional.empty();
 
-        /** Engines that can take the place of the configured ones, if it has any. */
+        /**
+         * Returns engines to use instead of the configured engines, or empty if this implementation cannot replace
+         * them.
+         */
         Optional<Engines> replacing(SslEngineFactory configured, Map<String, ?> values);
     }
 
@@ -61,8 +65,9 @@ public final class TlsContext implements AutoCloseable {
     }
 
     /**
-     * A resumed session shows no certificate. It would hide the expiry of this node's certificate from all brokers but those that have
-     * restarted, and the controller would blame those. Java resumes no session with a peer whose port is unknown.
+     * Stops resuming sessions once this node's certificate has expired. A resumed session shows no certificate. It
+     * would hide the expiry of this node's certificate from all brokers but those that have restarted, and the
+     * controller would blame those. Java resumes no session with a peer whose port is unknown.
      */
     private static Engines resumingUntilExpiry(SslFactory configured) {
         Instant expiry = Store.KEYSTORE.chains(configured.sslEngineFactory()).stream()
@@ -81,7 +86,10 @@ public final class TlsContext implements AutoCloseable {
         return server(values, clientAuth, interBroker, Substitute.NONE);
     }
 
-    /** The same, with the engines of {@code substitute} where it has some. The configuration is checked in the same way. */
+    /**
+     * Creates a server context that prefers the engines of {@code substitute}. The configuration is checked as without
+     * a substitute.
+     */
     public static TlsContext server(
             Map<String, ?> values, String clientAuth, boolean interBroker, Substitute substitute) {
         return new TlsContext(() -> new SslFactory(ConnectionMode.SERVER, clientAuth, interBroker), substitute, values);
@@ -114,7 +122,7 @@ public final class TlsContext implements AutoCloseable {
      * Uses the stores that these values name for new engines. All other settings stay, and so do open connections.
      *
      * @return false if the stores and their files are unchanged
-     * @throws org.apache.kafka.common.KafkaException if they are refused; the previous ones stay
+     * @throws org.apache.kafka.common.KafkaException if the new stores are refused; the previous stores stay
      */
     public boolean renew(Map<String, ?> altered) {
         synchronized (renewal) {
@@ -154,7 +162,7 @@ public final class TlsContext implements AutoCloseable {
         values = next;
     }
 
-    /** For reading the stores in use. */
+    /** Returns the engine factory, from which callers can read the stores in use. */
     synchronized SslEngineFactory engines() {
         return factory.sslEngineFactory();
     }

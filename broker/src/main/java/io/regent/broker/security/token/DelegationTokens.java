@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates, renews and expires delegation tokens. Every broker does so itself, as in Kafka with ZooKeeper.
  *
- * <p>Thread-safe. Futures fail with the {@link ApiException} of the response; when one completes, the change is in force here.
+ * <p>Thread-safe. Futures fail with the {@link ApiException} of the response; when a future succeeds, the change is in
+ * force on this broker.
  */
 public final class DelegationTokens implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DelegationTokens.class);
@@ -101,9 +102,9 @@ public final class DelegationTokens implements AutoCloseable {
     }
 
     /**
-     * Returns when the token expires now.
+     * Returns the token's new expiry time.
      *
-     * @param periodMs from now; if negative, the configured period
+     * @param periodMs the remaining lifetime; if negative, the configured period
      */
     public CompletableFuture<Long> renew(KafkaPrincipal principal, byte[] hmac, long periodMs) {
         long nowMs = time.milliseconds();
@@ -116,9 +117,9 @@ public final class DelegationTokens implements AutoCloseable {
     }
 
     /**
-     * Returns when the token expires now.
+     * Returns the token's new expiry time.
      *
-     * @param periodMs from now; if negative, the token is deleted
+     * @param periodMs the remaining lifetime; if negative, the token is deleted
      */
     public CompletableFuture<Long> expire(KafkaPrincipal principal, byte[] hmac, long periodMs) {
         if (periodMs >= 0) {
@@ -139,7 +140,10 @@ public final class DelegationTokens implements AutoCloseable {
                 .toList();
     }
 
-    /** Every node does this. The stored token decides, so one that has just been renewed stays. */
+    /**
+     * Deletes expired tokens; every node runs this. Expiry is checked again on the stored token, so a token that was
+     * just renewed survives.
+     */
     private void deleteExpired() {
         long nowMs = time.milliseconds();
         Map<String, UnaryOperator<Optional<Token>>> deletions = new HashMap<>();

@@ -19,7 +19,7 @@ public final class ExpectedStates {
     /**
      * @param awaited the expected partitions
      * @param minControllerEpoch states of an older controller epoch do not count
-     * @param minLeaderEpochs by partition: states of an older leader epoch do not count; null if any counts
+     * @param minLeaderEpochs by partition: states of an older leader epoch do not count; null to accept every epoch
      */
     ExpectedStates(BitSet awaited, int minControllerEpoch, int[] minLeaderEpochs) {
         this.missing = awaited;
@@ -28,7 +28,7 @@ public final class ExpectedStates {
         this.total = awaited.cardinality();
         this.left = total;
         if (left == 0) {
-            // Nothing to wait for: earlier than any other event.
+            // No states are expected, so complete with the earliest possible time.
             completed.complete(Long.MIN_VALUE);
         }
     }

@@ -17,10 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Listens on a simulated broker's port and passes whole frames to a receiver. One thread for each of the few connections reads
- * each frame into one array, which costs the least processor time.
+ * Listens on a simulated broker's port and passes whole frames to a receiver. One thread for each of the few
+ * connections reads each frame into one array, which costs the least processor time.
  *
- * <p>Any thread may open and close it. After that, connections are refused, as with a dead process.
+ * <p>Any thread may open and close it. Once it is closed, connections are refused, as with a dead process.
  */
 final class FakeServer implements AutoCloseable {
     /** A controller may put a million partitions into one request. */
@@ -132,7 +132,7 @@ final class FakeServer implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // The socket is not used any more.
+            // The failure is harmless, because the socket is no longer used.
             return;
         }
     }

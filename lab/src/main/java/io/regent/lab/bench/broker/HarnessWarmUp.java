@@ -38,7 +38,7 @@ public final class HarnessWarmUp {
     private static final int PARTITIONS = 3_000;
     private static final int PARTITIONS_PER_TOPIC = 50;
 
-    /** Each round sends one request of each kind. More rounds make it no faster. */
+    /** Each round sends one request of each kind. More rounds make the harness no faster. */
     private static final int ROUNDS = 200;
 
     private static final int CONTROLLER = 101;
@@ -66,7 +66,7 @@ public final class HarnessWarmUp {
         BitSet all = new BitSet(PARTITIONS);
         all.set(0, PARTITIONS);
         int port = FreePorts.free(1).get(0);
-        // It receives requests, but is not registered in ZooKeeper.
+        // This broker receives requests, but is not registered in ZooKeeper.
         BenchBroker broker = new BenchBroker(1, port, catalog, "", errors);
         try (FakeServer server = FakeServer.open("warm-up", port, broker::respond, errors);
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);

@@ -9,15 +9,17 @@ import java.util.List;
  * @param controller what happens to the active controller
  * @param otherLeaders whether other brokers take over the victim's partitions
  * @param longestWaitMs how long a partition may wait for a write, or {@link #NO_LIMIT}
- * @param rule why it should
+ * @param rule the reason for this expectation
  */
 public record Expectation(Controller controller, boolean otherLeaders, long longestWaitMs, String rule) {
-    /** The rules of the cluster are not known. */
+    /**
+     * No limit on the wait, for clusters whose settings are unknown and for faults whose recovery time has no bound.
+     */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
     /** What should happen to the active controller. */
     public enum Controller {
-        /** Another term begins, of the same node or another one. */
+        /** Another term begins, on the same node or a different node. */
         ELECTED,
         STAYS,
         /** Both outcomes are acceptable. */
@@ -28,7 +30,7 @@ public record Expectation(Controller controller, boolean otherLeaders, long long
         }
     }
 
-    /** The same with another limit. */
+    /** Returns this expectation with a different limit on the wait. */
     public Expectation within(long waitMs) {
         return new Expectation(controller, otherLeaders, waitMs, rule);
     }
@@ -47,7 +49,7 @@ public record Expectation(Controller controller, boolean otherLeaders, long long
     }
 
     /**
-     * How the cluster differed from this; empty when it did not.
+     * Lists how the outcome differed from this expectation.
      *
      * @param waitedMs the longest time that a partition waited for a write
      * @param elected whether a controller was elected

@@ -10,11 +10,14 @@ import java.util.Set;
 public interface Fault {
     /** What clients notice of the victim. */
     enum Effect {
-        /** Nothing but new leaders. */
+        /** Clients notice only that leaders change. */
         NONE,
-        /** It closes its connections. */
+        /** The victim closes its connections. */
         DEATH,
-        /** Its connections stay open, and it does not respond. Each request to it waits for the client's own timeout. */
+        /**
+         * The victim's connections stay open, and it does not respond. Each request to it waits for the client's own
+         * timeout.
+         */
         SILENCE
     }
 
@@ -28,7 +31,7 @@ public interface Fault {
         return 1;
     }
 
-    /** How many brokers it needs to fail. */
+    /** The number of brokers that this fault takes down. */
     default int victims() {
         return 1;
     }
@@ -48,7 +51,7 @@ public interface Fault {
     /** Injects the fault. */
     void strike(Scene scene);
 
-    /** Undoes it, and waits until all replicas are in sync again; false when they are not in time. */
+    /** Undoes the fault and waits until all replicas are in sync again. Returns false on timeout. */
     boolean undo(Scene scene);
 
     /** How long the fault stays in place after all partitions accept writes again. */

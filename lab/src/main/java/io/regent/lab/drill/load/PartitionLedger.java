@@ -16,7 +16,7 @@ public final class PartitionLedger {
     /** The terminal view shows ten columns a second. */
     static final long BUCKET_NANOS = 100_000_000L;
 
-    /** Five seconds, which fit on a terminal of 80 columns. */
+    /** The buckets cover five seconds, which fit on a terminal of 80 columns. */
     static final int BUCKETS = 50;
 
     /** Gaps kept per round: enough for each broker of a small cluster to leave and return. */
@@ -99,8 +99,8 @@ public final class PartitionLedger {
     }
 
     /**
-     * Replaces the time of the kill by that when the broker's connections closed: until then it may have acknowledged writes,
-     * which do not show that the partition is writable again.
+     * Replaces the time of the kill with the time when the broker's connections closed: until then the broker may have
+     * acknowledged writes, which do not show that the partition is writable again.
      */
     synchronized void died(long atNanos) {
         killedNanos = atNanos;
@@ -123,7 +123,7 @@ public final class PartitionLedger {
         return longestGapNanos;
     }
 
-    /** The longest gap of this round, and then those of the next longest that exceed this time. */
+    /** Returns this round's longest gap, followed by the other recorded gaps that exceed {@code usualNanos}. */
     public synchronized List<Gap> roundGaps(long usualNanos) {
         return Stream.concat(
                         roundGaps.stream().limit(1), roundGaps.stream().skip(1).filter(gap -> gap.nanos() > usualNanos))

@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * The load of a drill.
  *
- * @param topic the topic that it creates
+ * @param topic the topic that the drill creates
  * @param run a random number that identifies this drill's records
  * @param partitions number of partitions
  * @param replicationFactor replicas of each partition
@@ -58,7 +58,7 @@ public record Workload(
         return consumerGroups ? DrilledGroups.steadyId(topic) : topic;
     }
 
-    /** All topics that it creates, with their numbers of partitions. */
+    /** All topics that the drill creates, with their numbers of partitions. */
     Map<String, Integer> topics() {
         Map<String, Integer> topics = new HashMap<>(Map.of(topic, partitions));
         if (transactions) {

@@ -20,10 +20,10 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Reads the cluster's metadata from the first broker that responds, but not from the one that is to be killed.
+ * Reads the cluster's metadata from the first broker that responds, but not from the broker that is to be killed.
  *
- * <p>One thread. A request takes at most {@value #TIMEOUT_MS} ms per broker. Does not use Kafka's clients, as they cache metadata
- * and retry.
+ * <p>One thread. A request takes at most {@value #TIMEOUT_MS} ms per broker. Does not use Kafka's clients, as they
+ * cache metadata and retry.
  */
 public final class ClusterObserver implements AutoCloseable {
     private static final int TIMEOUT_MS = 1_000;
@@ -55,12 +55,12 @@ public final class ClusterObserver implements AutoCloseable {
         return firstResponse(endpoint -> true);
     }
 
-    /** The current metadata of any broker but this one; empty when none responds. */
+    /** The current metadata of any broker except the victim; empty when none responds. */
     public Optional<BrokerView> observeWithout(BrokerAddress victim) {
         return observeWithout(List.of(victim));
     }
 
-    /** The current metadata of any broker but these; empty when none responds. */
+    /** The current metadata of any broker except the victims; empty when none responds. */
     public Optional<BrokerView> observeWithout(List<BrokerAddress> victims) {
         return firstResponse(endpoint -> victims.stream()
                 .noneMatch(victim -> endpoint.address().equals(victim.address()) || endpoint.id() == victim.id()));

@@ -78,7 +78,7 @@ public final class DrillReport {
         return new Row<>(figure.field(), figure.label(), all -> Cell.count(all.get(figure), figure.mustBeZero()));
     }
 
-    /** The last line of its text is the drill's conclusion. */
+    /** Builds the report. The last line of its text is the drill's conclusion. */
     public static Report of(DrillResult drill) {
         List<RoundResult> rounds = drill.rounds();
         List<String> lost = drill.verdict().lostSamples();

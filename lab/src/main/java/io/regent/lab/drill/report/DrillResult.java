@@ -52,7 +52,10 @@ public record DrillResult(
         return judgements().stream().allMatch(Judgement::asExpected);
     }
 
-    /** Whether no acknowledged record is lost, the log holds no foreign ones, transactions and groups held, and the cluster always recovered. */
+    /**
+     * Whether no acknowledged record is lost, the log holds no foreign records, transactions and groups passed their
+     * checks, and the cluster always recovered.
+     */
     public boolean unharmed() {
         return verdict.nothingLost()
                 && verdict.foreign() == 0

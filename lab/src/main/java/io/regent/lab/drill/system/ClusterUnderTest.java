@@ -9,26 +9,26 @@ import java.util.Optional;
 /**
  * A cluster that a drill may kill brokers of: one that it started itself, or the user's.
  *
- * <p>One thread at a time, but {@link #close()} may come from another when the drill is interrupted.
+ * <p>One thread at a time, but {@link #close()} may come from another thread when the drill is interrupted.
  */
 public interface ClusterUnderTest extends AutoCloseable {
     /** A description for display. */
     String description();
 
-    /** The {@code bootstrap.servers} of its clients. */
+    /** The {@code bootstrap.servers} of the cluster's clients. */
     String bootstrap();
 
-    /** The TLS and login settings for its brokers and its ZooKeeper. */
+    /** The TLS and login settings for the cluster's brokers and ZooKeeper. */
     ClientSettings clientSettings();
 
     default KafkaClients clients() {
         return new KafkaClients(bootstrap(), clientSettings());
     }
 
-    /** The connect string of its ZooKeeper, if there is one that the drill can read. */
+    /** The connect string of the cluster's ZooKeeper, or empty if the drill has no ZooKeeper to read. */
     Optional<String> zooKeeper();
 
-    /** The controller listeners of its KRaft quorum, if it has one that the drill can reach. */
+    /** The controller listeners of the cluster's KRaft quorum, or empty if the drill can reach no quorum. */
     default List<BrokerAddress> voters() {
         return List.of();
     }
@@ -43,8 +43,8 @@ public interface ClusterUnderTest extends AutoCloseable {
     boolean canRestart();
 
     /**
-     * Makes a log directory of a running broker unusable, one that holds partitions of this topic. {@link #restart} repairs it.
-     * Returns the directory.
+     * Breaks a log directory in which a running broker holds partitions of this topic, and returns the directory.
+     * {@link #restart} repairs it.
      */
     default String failDisk(BrokerAddress victim, String topic) {
         throw new CommandFailure("log directory failures require a cluster that the drill has started");

@@ -30,7 +30,10 @@ final class Link implements AutoCloseable {
     /** Connections that the system accepts before this proxy does. */
     private static final int BACKLOG = 8;
 
-    /** The queue takes one more than the backlog. The last connection attempt times out. */
+    /**
+     * The number of connections that fill the accept queue. The queue holds one more than the backlog, and the last
+     * attempt times out.
+     */
     private static final int FILLERS = BACKLOG + 2;
 
     /** How long a cut waits for this proxy to stop accepting, which it does as soon as it is scheduled. */
@@ -84,13 +87,13 @@ final class Link implements AutoCloseable {
     synchronized void cut() {
         silence();
         try {
-            // This proxy accepts one more connection. If it did so later, it would free a slot in the queue.
+            // Let the proxy's pending accept complete now. If it completed later, it would free a slot in the queue.
             addFiller();
             ServerSocket socket = listening;
             if (socket != null && !socket.isClosed()) {
                 var unused = Uninterruptibles.tryAcquireUninterruptibly(held, Duration.ofSeconds(HOLD_TIMEOUT_S));
             }
-            // The system drops requests for new connections while the queue of accepted ones is full.
+            // The system drops requests for new connections while the accept queue is full.
             for (int filler = 0; filler < FILLERS; filler++) {
                 addFiller();
             }
@@ -121,7 +124,7 @@ final class Link implements AutoCloseable {
                     listening = socket;
                     serve(socket);
                 } catch (IOException e) {
-                    // Closed, or the port is not free yet: the next iteration finds out which.
+                    // Either the link is closed, or the port is not free yet: the next iteration finds out which.
                     LockSupport.parkNanos(SERVER_POLL_NANOS);
                 } catch (InterruptedException e) {
                     return;
@@ -153,7 +156,7 @@ final class Link implements AutoCloseable {
             try {
                 target.connect(server);
             } catch (IOException e) {
-                // With a reset, as from a process that has just ended.
+                // Close with a reset, as a process that has just ended would.
                 client.setSoLinger(true, 0);
                 client.close();
                 target.close();
@@ -179,7 +182,7 @@ final class Link implements AutoCloseable {
                 out.write(buffer, 0, length);
             }
         } catch (IOException e) {
-            // One side is gone; the other one learns of it below.
+            // One side has disconnected. Both sockets are closed below.
         } catch (InterruptedException e) {
             return;
         }
@@ -202,7 +205,7 @@ final class Link implements AutoCloseable {
         try {
             socket.close();
         } catch (Exception e) {
-            // It is not used any more.
+            // The failure is harmless, because the socket is no longer used.
             return;
         }
     }

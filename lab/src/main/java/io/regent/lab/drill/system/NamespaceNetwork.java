@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Each broker in a network namespace of its own, and a router between them in another, which drops the packets of a broker that is
- * cut off. ZooKeeper and the drill's clients stay in the machine's network, at two addresses of a device that leads to the router.
- * ZooKeeper servers that can be cut off with their hosts have namespaces too.
+ * Puts each broker in a network namespace of its own, and a router between them in another, which drops the packets of
+ * a broker that is cut off. ZooKeeper and the drill's clients stay in the machine's network, at two addresses of a
+ * device that leads to the router. ZooKeeper servers that can be cut off with their hosts have namespaces too.
  *
  * <p>One thread.
  */
@@ -40,7 +40,10 @@ final class NamespaceNetwork implements Network {
 
     private static final String DROP = " priority 2 blackhole";
 
-    /** From the address range reserved for network tests (RFC 2544). Random, since several drills may run at once. */
+    /**
+     * The subnet is in the range reserved for network tests (RFC 2544). It is chosen at random, since several drills
+     * may run at once.
+     */
     private final String subnet = "198.19." + ThreadLocalRandom.current().nextInt(256) + ".";
 
     private final String clientHost = subnet + 1;
@@ -52,7 +55,9 @@ final class NamespaceNetwork implements Network {
 
     private NamespaceNetwork() throws IOException {}
 
-    /** Empty if the network cannot be created or does not work; nothing is left behind in that case. */
+    /**
+     * Creates the network. Returns empty if it cannot be created or does not work; nothing is left behind in that case.
+     */
     static Optional<Network> open(Set<Integer> brokerIds, List<NodeName> hostedServers) {
         NamespaceNetwork network = null;
         try {
@@ -110,7 +115,10 @@ final class NamespaceNetwork implements Network {
         return "ip route add " + subnet + "0/24 via " + routerHost + " dev " + device + " onlink src " + from;
     }
 
-    /** The kernel may lack routing rules, and the machine's firewall may keep brokers from ZooKeeper. */
+    /**
+     * Tests the network, because the kernel may lack routing rules, and the machine's firewall may keep brokers from
+     * ZooKeeper.
+     */
     private void tryOut(int broker) throws IOException {
         cut(Site.broker(broker));
         restore();
@@ -211,7 +219,9 @@ final class NamespaceNetwork implements Network {
         router.close();
     }
 
-    /** Starts each node in its namespace, with the words that precede its command, by its properties file. */
+    /**
+     * Starts each node in its namespace by prefixing its command. The prefixes are keyed by the node's properties file.
+     */
     private record EnteringLauncher(NodeLauncher launcher, Map<Path, List<String>> prefixes) implements NodeLauncher {
         @Override
         public String name() {

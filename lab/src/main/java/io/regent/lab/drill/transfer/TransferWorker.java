@@ -23,10 +23,13 @@ import org.apache.kafka.common.TopicPartition;
 final class TransferWorker implements Runnable {
     static final int ABORT_EVERY = 5;
 
-    /** Together with the duration below, this is a small part of the drill's own load. */
+    /** The orders per batch. With the duration below, transfers stay a small part of the drill's load. */
     private static final int ORDERS_AT_ONCE = 4;
 
-    /** Long compared with the time between transactions, so that a fault usually hits an open one. */
+    /**
+     * How long a transaction stays open. This is much longer than the time between transactions, so that a fault
+     * usually hits an open transaction.
+     */
     private static final Duration OPEN = Duration.ofMillis(200);
 
     private static final Duration POLL = Duration.ofMillis(200);
@@ -95,7 +98,8 @@ final class TransferWorker implements Runnable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // The callback handles every outcome.
     private void placeOrders(Producer<byte[], Integer> orderer) {
-        // One at first: a new leader may refuse a producer's first batch and accept its second.
+        // Send single orders until the first commit, because a new leader may refuse a producer's first batch and
+        // accept its second.
         for (int left = hasCommitted ? ORDERS_AT_ONCE : 1; left > 0; left--) {
             int order = ledger.nextOrder();
             orderer.send(new ProducerRecord<>(partition.topic(), number, null, order), (metadata, error) -> {
@@ -121,7 +125,7 @@ final class TransferWorker implements Runnable {
             orders.forEach(order -> book(producer, order.value(), transaction));
             producer.sendOffsetsToTransaction(
                     Map.of(partition, new OffsetAndMetadata(orders.getLast().offset() + 1)), consumer.groupMetadata());
-            // An abort shows something only if its records are in the log.
+            // Flush first, because an abort tests something only if its records are in the log.
             producer.flush();
             LockSupport.parkNanos(OPEN.toNanos());
             if (transactions++ % ABORT_EVERY == 0) {
@@ -138,7 +142,7 @@ final class TransferWorker implements Runnable {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // A record that fails lets the commit fail.
+    @SuppressWarnings("FutureReturnValueIgnored") // A failed send makes the commit fail.
     private void book(Producer<byte[], byte[]> producer, int order, int transaction) {
         for (Booking booking : Booking.of(order, transaction)) {
             producer.send(new ProducerRecord<>(clients.accounts(), booking.account(), null, booking.encode()));

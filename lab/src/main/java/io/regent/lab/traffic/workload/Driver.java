@@ -20,7 +20,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /** Drives all connections of a load on the calling thread. IO errors are thrown as {@link CommandFailure}. */
 final class Driver implements AutoCloseable {
-    /** As a pace: each connection sends as soon as it has its response. */
+    /** The pace at which each connection sends as soon as it has its response. */
     static final int UNPACED = 0;
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(1);
@@ -39,7 +39,7 @@ final class Driver implements AutoCloseable {
         private Link link;
         private boolean busy;
 
-        /** Null for a listener. */
+        /** The sender's schedule, or null for a listener. */
         private Schedule schedule;
 
         Line(Caller caller) {
@@ -66,7 +66,7 @@ final class Driver implements AutoCloseable {
         senders.add(connect(address, caller));
     }
 
-    /** Adds a connection that always has a request waiting. If there are any, only their work is counted. */
+    /** Adds a connection that always has a request waiting. If there are such listeners, only their work is counted. */
     void addListener(InetSocketAddress address, Caller caller) {
         listeners.add(connect(address, caller));
     }
@@ -140,7 +140,7 @@ final class Driver implements AutoCloseable {
         }
     }
 
-    /** Serves only the listeners, until the condition holds. False if it does not within the time that a response may take. */
+    /** Serves only the listeners, until the condition holds. Returns false if the response timeout passes first. */
     boolean listenUntil(BooleanSupplier done) {
         long sinceNanos = System.nanoTime();
         try {
@@ -174,7 +174,7 @@ final class Driver implements AutoCloseable {
     }
 
     private void count(long sinceNanos) {
-        // What an earlier run has written has also waited for the pause between the runs.
+        // Skip records written by an earlier run, because their latency includes the pause between the runs.
         if (sinceNanos - startNanos >= 0) {
             micros.recordValue(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - sinceNanos));
         }

@@ -20,16 +20,17 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The least that a replica must do, in one thread and without a protocol: it reads frames, computes their checksums, appends them to a
- * file, passes them to its followers, and responds when those have. The frames of one turn share their writes.
+ * The least that a replica must do, in one thread and without a protocol: it reads frames, computes their checksums,
+ * appends them to a file, passes them to its followers, and responds once the followers have responded. The frames of
+ * one turn share their writes.
  *
- * <p>A process of its own, which uses only the JDK.
+ * <p>The server runs as a separate process and uses only the JDK.
  */
 final class FloorServer {
     /** About the size of a response to a Produce, with its size field. */
     private static final int RESPONSE_BYTES = 64;
 
-    /** Holds all requests that a load has in flight. */
+    /** The buffer is large enough for all requests that a load has in flight. */
     private static final int BUFFER_BYTES = 1 << 20;
 
     private final Selector selector = Selector.open();
@@ -161,7 +162,9 @@ final class FloorServer {
         }
     }
 
-    /** A socket's buffer is seldom full, as little is in flight. */
+    /**
+     * Writes all buffers. Spinning is acceptable, because little is in flight and the socket's buffer is seldom full.
+     */
     private static void write(GatheringByteChannel channel, ByteBuffer... buffers) throws IOException {
         for (channel.write(buffers); buffers[buffers.length - 1].hasRemaining(); channel.write(buffers)) {
             Thread.onSpinWait();

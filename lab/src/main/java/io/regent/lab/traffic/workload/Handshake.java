@@ -38,7 +38,7 @@ record Handshake(short produceVersion, short fetchVersion, List<Long> producerId
         }
     }
 
-    /** A broker that has just started may have none yet. */
+    /** Requests a producer id, and returns the error, if any. A broker that has just started may have no ids yet. */
     private static Optional<String> addProducerId(BrokerProbe probe, List<Long> ids) {
         var request = new InitProducerIdRequest.Builder(
                         new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(TIMEOUT_MS))

@@ -22,7 +22,10 @@ final class Link implements Closeable {
     /** A Fetch returns 1 MB of a partition, and the load reads that much from one partition only. */
     private static final int MAX_RESPONSE_BYTES = 4 << 20;
 
-    /** For a connection and for its login; a JVM's first handshake loads hundreds of classes. */
+    /**
+     * The timeout for connecting and for the login. It is long because a JVM's first handshake loads hundreds of
+     * classes.
+     */
     private static final int CONNECT_TIMEOUT_MS = 60_000;
 
     private static final int LOGIN_POLL_MS = 5;

@@ -46,7 +46,7 @@ record Servers(List<Long> pids) {
         }
     }
 
-    /** 0 for any other thread. */
+    /** Returns the CPU time in a thread's {@code stat} line, or 0 if the thread is not a compiler thread. */
     static long compilerMs(String stat) {
         Matcher times = COMPILER.matcher(stat);
         return times.find() ? TICK_MS * (Long.parseLong(times.group(1)) + Long.parseLong(times.group(2))) : 0;

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.CompressionType;
 
-/** What the brokers are measured with. Workloads that share a cluster run in this order. */
+/** The loads with which brokers are measured. Workloads that share a cluster run in this order. */
 public enum Workload {
     SMALL_1(Kind.PRODUCE, Writes.SMALL, Setup.ONE, 5_000, 3),
     LARGE_1(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.ONE, 600, 1.7),
@@ -34,7 +34,7 @@ public enum Workload {
     TLS_TAIL(Kind.TAIL, Writes.SCATTERED, Setup.SECURED, 200, 1.5),
     IDLE(Kind.IDLE, Writes.single(2_000), Setup.THREE, 0, 2);
 
-    /** The names, for the help, where only a constant can stand. */
+    /** The workload names for the help text, whose annotation requires a constant. */
     public static final String NAMES =
             "small-1, large-1, lz4-1, zstd-1, wide-1, catch-up, tail, small-3, single-3, large-3, sparse-3, wide-3,"
                     + " producer-performance, consumer-performance, tls-small, tls-large, tls-catch-up, tls-tail, idle";
@@ -49,7 +49,7 @@ public enum Workload {
         CONSUMER_TOOL("record"),
         IDLE("");
 
-        /** What is counted. */
+        /** The unit of work that is counted. */
         final String unit;
 
         Kind(String unit) {
@@ -70,10 +70,10 @@ public enum Workload {
 
     final Kind kind;
 
-    @SuppressWarnings("ImmutableEnumChecker") // A record of numbers.
+    @SuppressWarnings("ImmutableEnumChecker") // The record is immutable.
     final Writes writes;
 
-    @SuppressWarnings("ImmutableEnumChecker") // A record of numbers.
+    @SuppressWarnings("ImmutableEnumChecker") // The record is immutable.
     final Setup setup;
 
     /** Requests a second at which the latency is measured: about a third of what Kafka sustains on two cores. 0 if it has no pace. */
@@ -118,7 +118,7 @@ public enum Workload {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The floor knows one log, and neither compression nor TLS. */
+    /** Whether {@link FloorServer} can run this workload. It supports a single log, and neither compression nor TLS. */
     boolean hasFloor() {
         return kind == Kind.PRODUCE
                 && !setup.secure()

@@ -83,7 +83,7 @@ public final class BatchChecks {
         return summary.of(records, logStartOffset);
     }
 
-    /** Batches that were checked already. */
+    /** Summarizes batches that have been checked already, without checking them again. */
     public static CheckedRecords summarize(MemoryRecords records, long logStartOffset) {
         Summary summary = new Summary();
         for (MutableRecordBatch batch : records.batches()) {
@@ -120,7 +120,10 @@ public final class BatchChecks {
     }
 
     private static final class Summary {
-        /** A fetch of 1 MB has about as many small batches. More are parsed again, as their objects would be larger than their bytes. */
+        /**
+         * The most batch objects to keep, about as many as a 1 MB fetch of small batches has. With more, the records
+         * are parsed again, because the objects would take more memory than the bytes.
+         */
         private static final int MAX_KEPT_BATCHES = 10_000;
 
         private final List<MutableRecordBatch> kept = new ArrayList<>(1);

@@ -7,11 +7,11 @@ import org.apache.kafka.storage.internals.log.LogAppendInfo;
 /**
  * Whole batches whose headers were checked. They share their bytes with the records that arrived.
  *
- * @param batches those of {@code records}, kept so that an append need not parse them again
+ * @param batches the batches of {@code records}, kept so that an append need not parse them again
  */
 public record CheckedRecords(
         MemoryRecords records, Iterable<MutableRecordBatch> batches, int batchCount, LogAppendInfo info) {
-    /** There must be one. */
+    /** Returns the first batch. The records must not be empty. */
     public MutableRecordBatch first() {
         return batches.iterator().next();
     }

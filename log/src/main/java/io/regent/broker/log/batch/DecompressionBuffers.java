@@ -12,12 +12,12 @@ import org.apache.kafka.common.utils.BufferSupplier;
  * share one bounded store, since a frame may declare blocks of 4 MB. Thread-safe.
  */
 public final class DecompressionBuffers extends BufferSupplier {
-    /** Enough for a hundred threads with the usual block sizes. */
+    /** The limit of the pool, which is enough for a hundred threads with the usual block sizes. */
     static final int MAX_KEPT_BYTES = 16 << 20;
 
     public static final DecompressionBuffers SHARED = new DecompressionBuffers();
 
-    /** Most recently released first. */
+    /** The free buffers, most recently released first. */
     private final Deque<ByteBuffer> kept = new ArrayDeque<>();
 
     private long keptBytes;

@@ -12,31 +12,41 @@ import java.util.zip.DataFormatException;
 import org.apache.kafka.common.record.CompressionType;
 
 /**
- * Decompresses the records of a batch as a whole, with a buffer and codec contexts that are kept. All threads share a bounded pool of
- * these. It takes one frame in the form in which clients write it, and nothing that Kafka's streams refuse.
+ * Decompresses the records of a batch as a whole, with a buffer and codec contexts that are kept. All threads share a
+ * bounded pool of decompressors. A decompressor accepts only a single frame as clients usually write it, and never
+ * accepts input that Kafka's streams refuse.
  */
 final class Decompressor {
-    /** Twice the default of max.message.bytes. Kafka's validator streams what is larger. */
+    /**
+     * The buffer is twice the default of max.message.bytes. Larger batches go to Kafka's validator, which streams them.
+     */
     static final int BUFFER_BYTES = 2 << 20;
 
-    /** More than the network and handler threads of a default broker. Each is made when all others are in use. */
+    /**
+     * The pool's limit, which exceeds a default broker's network and handler threads. An instance is created only when
+     * all others are in use.
+     */
     private static final int MAX_INSTANCES = 16;
 
-    /** Most recently used first, as its buffer may be in the processor's cache. Guards {@link #instances} too. */
+    /**
+     * The idle decompressors. The most recently used is first, as its buffer may be in the CPU cache. This lock also
+     * guards {@link #instances}.
+     */
     private static final Deque<Decompressor> IDLE = new ArrayDeque<>();
 
     private static int instances;
 
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
 
-    // Made on first use: the native library of one codec may be missing.
+    // The codecs are created on first use, because a codec's native library may be missing.
     private final Supplier<ZstdFrames> zstd = Suppliers.memoize(ZstdFrames::new);
     private final Supplier<GzipFrames> gzip = Suppliers.memoize(GzipFrames::new);
 
     private Decompressor() {}
 
     /**
-     * Any thread may call it. Bad bytes may also cause any RuntimeException.
+     * Decompresses a frame and passes the records to the reader. Thread-safe. Bad bytes may also cause any
+     * RuntimeException.
      *
      * @param compressed is consumed
      * @param reader gets the records, and must not keep them
@@ -59,7 +69,7 @@ final class Decompressor {
         }
     }
 
-    /** @return null when all are in use */
+    /** @return a decompressor from the pool, or null if all are in use */
     private static Decompressor take() {
         synchronized (IDLE) {
             if (IDLE.isEmpty() && instances < MAX_INSTANCES) {
@@ -83,7 +93,9 @@ final class Decompressor {
         return isComplete && !in.hasRemaining();
     }
 
-    /** The native codecs read direct buffers only. */
+    /**
+     * Copies input from the heap to the end of the direct buffer, because the native codecs read only direct buffers.
+     */
     private ByteBuffer copyToEnd(ByteBuffer heap) {
         int from = BUFFER_BYTES - heap.remaining();
         ByteBuffer copy = buffer.slice(from, heap.remaining()).put(heap).flip();

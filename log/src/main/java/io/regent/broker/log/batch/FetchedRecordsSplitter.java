@@ -15,7 +15,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 public final class FetchedRecordsSplitter {
     private FetchedRecordsSplitter() {}
 
-    /** The records in order; a batch that is too long by itself is a piece of its own. */
+    /** Returns the pieces in order. A batch that exceeds the limit by itself becomes a separate piece. */
     public static List<MemoryRecords> of(MemoryRecords records, LogConfig config) {
         int limit = limit(config);
         if (records.sizeInBytes() <= limit) {

@@ -16,7 +16,11 @@ final class GzipFrames {
     private final Inflater inflater = new Inflater(true);
     private final CRC32 checksum = new CRC32();
 
-    /** Advances both direct buffers. @return whether it has read a whole frame */
+    /**
+     * Decompresses {@code in} into {@code out}, advancing both direct buffers.
+     *
+     * @return whether a whole frame was read
+     */
     boolean decompress(ByteBuffer in, ByteBuffer out) throws DataFormatException {
         if (in.order(ByteOrder.LITTLE_ENDIAN).getInt(in.position()) != START) {
             return false;
@@ -28,7 +32,7 @@ final class GzipFrames {
             checksum.update(out.slice(from, length));
             return inflater.finished() && in.getInt() == (int) checksum.getValue() && in.getInt() == length;
         } finally {
-            // This also lets go of the request's buffer.
+            // The reset also drops the inflater's reference to the request's buffer.
             inflater.reset();
             checksum.reset();
         }

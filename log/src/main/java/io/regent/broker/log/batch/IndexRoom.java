@@ -7,7 +7,7 @@ import org.apache.kafka.common.record.Records;
 public final class IndexRoom {
     private static final int SMALLEST_BATCH = Records.LOG_OVERHEAD + LegacyRecord.RECORD_OVERHEAD_V0;
 
-    /** An entry of a time index, the larger of the two. */
+    /** The size of a time index entry, which is larger than an offset index entry. */
     private static final int ENTRY_BYTES = 12;
 
     private IndexRoom() {}

@@ -24,7 +24,11 @@ final class Lz4Frames {
 
     private Lz4Frames() {}
 
-    /** Advances both direct buffers. @return whether it has read a whole frame */
+    /**
+     * Decompresses {@code in} into {@code out}, advancing both direct buffers.
+     *
+     * @return whether a whole frame was read
+     */
     static boolean decompress(ByteBuffer in, ByteBuffer out) {
         if (in.order(ByteOrder.LITTLE_ENDIAN).getInt() != MAGIC) {
             return false;
@@ -70,7 +74,7 @@ final class Lz4Frames {
         }
         skip(in, length);
         skip(out, written);
-        // Kafka's stream takes an empty block for the end.
+        // Decline an empty block, because Kafka's stream treats it as the end of the frame.
         return written > 0;
     }
 

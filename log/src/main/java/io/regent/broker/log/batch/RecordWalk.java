@@ -10,10 +10,16 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * is its length, attributes, timestamp delta, offset delta, key, value and headers.
  */
 final class RecordWalk {
-    /** No result of a walk is below {@link RecordBatch#NO_TIMESTAMP} otherwise. */
+    /**
+     * The result for records that are left to Kafka's validator. Every other result is at least
+     * {@link RecordBatch#NO_TIMESTAMP}.
+     */
     static final long DECLINED = Long.MIN_VALUE;
 
-    /** Four bytes, for lengths below 128 MB. Longer numbers may overflow, and are left to Kafka's validator. */
+    /**
+     * A varint may take four bytes, enough for lengths below 128 MB. Longer numbers may overflow, and are left to
+     * Kafka's validator.
+     */
     private static final int MAX_INT_BITS = 28;
 
     private static final int MAX_LONG_BITS = 63;
@@ -63,7 +69,7 @@ final class RecordWalk {
                 || (ageMs <= config.messageTimestampBeforeMaxMs && -ageMs <= config.messageTimestampAfterMaxMs);
     }
 
-    /** @return whether their count is possible and each has a key */
+    /** @return whether the header count is valid and every header has a key */
     private boolean skipHeaders() {
         int left = readInt();
         while (left > 0 && skipField()) {
@@ -73,7 +79,7 @@ final class RecordWalk {
         return left == 0;
     }
 
-    /** @return false for a null */
+    /** @return false if the field is null */
     private boolean skipField() {
         int length = readInt();
         if (length < -1) {

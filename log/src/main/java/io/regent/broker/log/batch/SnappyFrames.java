@@ -13,7 +13,11 @@ final class SnappyFrames {
 
     private SnappyFrames() {}
 
-    /** Advances both direct buffers. @return whether it has read a whole frame */
+    /**
+     * Decompresses {@code in} into {@code out}, advancing both direct buffers.
+     *
+     * @return whether a whole frame was read
+     */
     static boolean decompress(ByteBuffer in, ByteBuffer out) throws IOException {
         if (in.getLong(in.position()) != MAGIC) {
             return readBlock(in.remaining(), in, out);
@@ -27,7 +31,7 @@ final class SnappyFrames {
 
     private static boolean readBlock(int length, ByteBuffer in, ByteBuffer out) throws IOException {
         ByteBuffer block = in.slice(in.position(), length);
-        // The native code writes as much as the block announces, whatever room there is.
+        // Check the length first: the native code writes as many bytes as the block declares, even beyond the buffer.
         int announced = Snappy.uncompressedLength(block);
         if (announced <= 0 || announced > out.remaining()) {
             return false;

@@ -15,7 +15,10 @@ public final class UnreadableRecords {
             IndexOutOfBoundsException.class,
             NegativeArraySizeException.class);
 
-    /** Kafka's classes wrap a codec's failure two or three times; a chain of causes may be a ring. */
+    /**
+     * How many causes are followed. Kafka's classes wrap a codec's failure two or three times, and a chain of causes
+     * may be cyclic.
+     */
     private static final int MAX_CAUSES = 10;
 
     private UnreadableRecords() {}

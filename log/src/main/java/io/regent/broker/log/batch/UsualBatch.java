@@ -11,17 +11,20 @@ import org.apache.kafka.storage.internals.log.LogAppendInfo;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * A batch as clients usually send it, with valid records: format 2, alone, and in the codec in which it is stored. It is validated in
- * place, before the log's lock is taken.
+ * A batch as clients usually send it, with valid records: format 2, alone, and in the codec in which it is stored. It
+ * is validated in place, before the log's lock is taken.
  *
- * <p>All other records go to Kafka's {@link LogValidator}, which also words the errors. So this class may decline valid records, but
- * must never accept what that one refuses or stores differently.
+ * <p>All other records go to Kafka's {@link LogValidator}, which also supplies the error messages. So this class may
+ * decline valid records, but must never accept what Kafka's validator refuses or stores differently.
  */
 public final class UsualBatch {
     private static final int ATTRIBUTES_AT = 21;
     private static final int COUNT_AT = 57;
 
-    /** The codec, and the flag of a transaction. Not: log append time, control batch, delete horizon. */
+    /**
+     * The attribute bits that may be set: the codec and the transactional flag. Log append time, control batch and
+     * delete horizon are excluded.
+     */
     private static final int USUAL_ATTRIBUTES = 0x07 | 0x10;
 
     private final DefaultRecordBatch batch;
@@ -34,7 +37,11 @@ public final class UsualBatch {
         this.maxTimestamp = maxTimestamp;
     }
 
-    /** Changes nothing, and throws nothing. Any thread may call it. @return empty when Kafka's validator has to decide */
+    /**
+     * Validates the records without changing them. This method is thread-safe and never throws.
+     *
+     * @return empty when Kafka's validator has to decide
+     */
     public static Optional<UsualBatch> validate(CheckedRecords checked, LogConfig config, long nowMs) {
         if (checked.batchCount() != 1 || !(checked.first() instanceof DefaultRecordBatch batch)) {
             return Optional.empty();
@@ -68,8 +75,8 @@ public final class UsualBatch {
                             plain -> RecordWalk.maxTimestamp(plain, count, batch.baseTimestamp(), config, nowMs))
                     .orElse(RecordWalk.DECLINED);
         } catch (IOException | DataFormatException | RuntimeException | Error e) {
-            // Bad bytes, or a codec that cannot be loaded. Kafka's validator meets the same, and its failure is
-            // reported.
+            // The bytes are invalid, or the codec cannot be loaded. Kafka's validator will hit the same problem and
+            // report it.
             return RecordWalk.DECLINED;
         }
     }

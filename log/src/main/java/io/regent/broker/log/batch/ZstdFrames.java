@@ -13,15 +13,25 @@ final class ZstdFrames {
     private static final int MAGIC = 0xFD2FB528;
     private static final int SINGLE_SEGMENT = 0x20;
 
-    /** The context keeps a buffer of the window's size. This is 8 MB, which level 19 uses. */
+    /**
+     * The largest accepted window is 8 MB, which level 19 uses. A limit is needed because the context keeps a buffer of
+     * that size.
+     */
     private static final int MAX_WINDOW_DESCRIPTOR = (23 - 10) << 3;
 
-    /** What Kafka's stream reads first. A frame that is known to fit into the first read is decompressed in one call. */
+    /**
+     * The size of the first read by Kafka's stream. A frame that is known to fit into the first read is decompressed in
+     * one call.
+     */
     private static final int FIRST_READ_BYTES = 16 * 1024;
 
     private final ZstdDecompressCtx context = new ZstdDecompressCtx();
 
-    /** Advances both direct buffers. @return whether it has read a whole frame */
+    /**
+     * Decompresses {@code in} into {@code out}, advancing both direct buffers.
+     *
+     * @return whether a whole frame was read
+     */
     boolean decompress(ByteBuffer in, ByteBuffer out) {
         if (in.order(ByteOrder.LITTLE_ENDIAN).getInt(in.position()) != MAGIC
                 || !hasSmallWindow(in)

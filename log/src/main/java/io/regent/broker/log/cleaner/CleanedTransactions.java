@@ -42,7 +42,7 @@ final class CleanedTransactions {
         toCome.addAll(aborted);
     }
 
-    /** Receives the aborted transactions whose records remain after cleaning. */
+    /** Sets the index that receives the aborted transactions whose records remain after cleaning. */
     void writeTo(TransactionIndex index) {
         cleanedIndex = Optional.of(index);
     }

@@ -78,7 +78,7 @@ final class CleanerMetrics {
         removals.add(() -> group.removeMetric(name, tags));
     }
 
-    /** All logs have been measured, to find the dirtiest. */
+    /** Records the measurements from a search for the dirtiest log. */
     void searched(List<CleaningCandidate> all) {
         lastRunMs = time.hiResClockMs();
         maxDirtyRatio =
@@ -87,7 +87,9 @@ final class CleanerMetrics {
                 all.stream().mapToLong(CleaningCandidate::overdueMs).max().orElse(0);
     }
 
-    /** The calling thread has ended a pass, which began at {@code startMs} of {@link Time#hiResClockMs}. */
+    /**
+     * Records that the calling thread has ended a pass, which began at {@code startMs} of {@link Time#hiResClockMs}.
+     */
     void cleaned(LogCompaction.Result result, long startMs) {
         lastRunMs = time.hiResClockMs();
         lastPasses.put(Thread.currentThread(), new Pass(result, time.hiResClockMs() - startMs));

@@ -18,13 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Up to where each log has been cleaned, kept in its directory's cleaner-offset-checkpoint. Any thread may call it. It
- * never cleans; losing it costs work, not data.
+ * Tracks the offset up to which each log has been cleaned, in its directory's cleaner-offset-checkpoint. Losing that
+ * file only makes the cleaner repeat work. Thread-safe.
  */
 final class CleanerOffsets {
     private static final Logger LOG = LoggerFactory.getLogger(CleanerOffsets.class);
 
-    /** A file lists all logs of its directory, so it is not written after each of many short passes. */
+    /**
+     * The interval between writes. A checkpoint file lists all logs of its directory, so writing it after every short
+     * pass would be costly.
+     */
     private static final long WRITE_INTERVAL_MS = 10_000;
 
     private final LogDirectories directories;
@@ -34,7 +37,7 @@ final class CleanerOffsets {
     private final Set<String> changedDirs = new HashSet<>();
     private long lastWriteMs;
 
-    /** @param current a partition's log; the files keep no entry of any other */
+    /** @param current looks up a partition's current log; the files keep entries only for current logs */
     CleanerOffsets(LogDirectories directories, Function<TopicPartition, Optional<PartitionLog>> current, Time time) {
         this.directories = directories;
         this.current = current;
@@ -48,7 +51,10 @@ final class CleanerOffsets {
         return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
     }
 
-    /** On disk after {@link #writeChanges} at the latest. Ignored for a deleted log, whose name another may have now. */
+    /**
+     * Sets a log's cleaned offset, which {@link #writeChanges} makes durable. A deleted log is ignored, because a new
+     * log may have its name.
+     */
     synchronized void set(PartitionLog log, long offset) {
         if (current.apply(log.topicPartition()).filter(log::equals).isEmpty()) {
             return;
@@ -60,7 +66,7 @@ final class CleanerOffsets {
         }
     }
 
-    /** After a truncation: what was cleaned beyond {@code offset} is gone. On disk on return. */
+    /** Lowers a log's cleaned offset after a truncation, and writes the change to disk before returning. */
     synchronized void lowerTo(PartitionLog log, long offset) {
         OptionalLong known = of(log);
         if (known.isPresent() && known.getAsLong() > offset) {

@@ -10,14 +10,13 @@ import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
 
 /**
- * The part of one log that can be cleaned: offsets from {@code firstDirty} up to {@code firstUncleanable}. Immutable;
- * any thread may make one. It changes nothing.
+ * The part of one log that can be cleaned: offsets from {@code firstDirty} up to {@code firstUncleanable}. Immutable.
  *
  * @param firstDirty the first offset that was never cleaned
  * @param firstUncleanable where cleaning must stop: at the active segment, the last stable offset, or records younger
  *     than min.compaction.lag.ms
  * @param cleanBytes bytes below {@code firstDirty}
- * @param dirtyBytes bytes between the two
+ * @param dirtyBytes bytes between the two offsets
  * @param overdueMs by how much the oldest record is older than max.compaction.lag.ms (KIP-354)
  */
 record CleaningCandidate(
@@ -47,7 +46,10 @@ record CleaningCandidate(
                 overdueMs(inactive, nowMs - Math.max(config.maxCompactionLagMs, 0)));
     }
 
-    /** A checkpoint outside the log, as after damage, means that all of it must be cleaned. */
+    /**
+     * Returns where cleaning starts. If the checkpoint lies outside the log, as after damage, the whole log must be
+     * cleaned.
+     */
     private static long firstDirty(PartitionLog log, OptionalLong cleanedTo) {
         long checkpoint = cleanedTo.orElse(log.logStartOffset());
         boolean valid = checkpoint >= log.logStartOffset() && checkpoint <= log.logEndOffset();

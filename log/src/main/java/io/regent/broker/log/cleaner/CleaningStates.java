@@ -20,13 +20,20 @@ final class CleaningStates {
         }
     }
 
-    /** A log with no state is free. Pauses add up; a pass may end while others wait for it. */
+    /**
+     * The state of a log that is busy or paused; a free log has none. Pauses are counted, and include callers that
+     * still wait for a pass to end.
+     */
     private static final class State {
         private boolean busy;
         private int pauses;
     }
 
-    /** Takes a free log for a pass. @return whether it was free */
+    /**
+     * Reserves a log for a pass.
+     *
+     * @return false if the log is busy or paused
+     */
     synchronized boolean tryBegin(TopicPartition topicPartition) {
         if (states.containsKey(topicPartition)) {
             return false;
@@ -56,7 +63,8 @@ final class CleaningStates {
         State state = states.computeIfAbsent(topicPartition, key -> new State());
         state.pauses++;
         boolean interrupted = false;
-        // A pass checks this after each chunk, so the wait is short. A truncation cannot continue before.
+        // A pass checks for pauses after each chunk, so the wait is short. An interrupt is deferred, because a
+        // truncation must not overlap a pass.
         while (state.busy) {
             try {
                 wait();

@@ -38,7 +38,7 @@ public final class LogCleaner {
     /** How often the rate of log.cleaner.io.max.bytes.per.second is checked. */
     private static final long THROTTLE_CHECK_MS = 300L;
 
-    /** A stop waits this long for passes to notice; they check after each chunk. */
+    /** How long {@link #stop} waits for running passes, which check for a stop after each chunk. */
     private static final long STOP_TIMEOUT_MS = 30_000L;
 
     /** The cleaner threads under one configuration. Once {@code end} is at 0, they and their passes end. */
@@ -75,7 +75,10 @@ public final class LogCleaner {
         this.shift = shift(config);
     }
 
-    /** Each has its own throttle, since a thread that waits in one blocks all others that use it. */
+    /**
+     * Each set of workers gets its own throttler, because a thread that waits in a throttler blocks all other threads
+     * that use it.
+     */
     private Workers shift(CleanerConfig config) {
         Throttler throttler =
                 new Throttler(config.maxIoBytesPerSecond, THROTTLE_CHECK_MS, "cleaner-io", "bytes", environment.time());
@@ -143,7 +146,7 @@ public final class LogCleaner {
 
     private void work(Workers own) {
         try {
-            // The pause comes first, as a broker is busy when it starts.
+            // Wait before the first round, because a broker is busy when it starts.
             while (!own.end.await(own.config.backoffMs, TimeUnit.MILLISECONDS)) {
                 boolean more = true;
                 while (more && !own.isOver()) {
@@ -170,7 +173,7 @@ public final class LogCleaner {
         return cleanDue(shift);
     }
 
-    /** All logs are measured once a round: before each pass, that would cost the square of their number. */
+    /** Measures all logs once per round. Measuring them before each pass would take quadratic time. */
     private boolean cleanDue(Workers own) {
         boolean cleaned = false;
         try {
@@ -276,7 +279,10 @@ public final class LogCleaner {
         return false;
     }
 
-    /** While a pass runs, the topic may get another cleanup.policy. */
+    /**
+     * Aborts the pass if its workers were stopped, the log is paused, or the topic's cleanup.policy no longer includes
+     * compaction.
+     */
     private void throwIfUnwanted(PartitionLog log, Workers own) {
         if (own.isOver() || !log.config().compact) {
             throw new CleaningStates.CleaningAbortedException(log.topicPartition());
@@ -289,7 +295,11 @@ public final class LogCleaner {
         environment.diskFailed(log.logDir(), message, e);
     }
 
-    /** Runs work that removes old segments, unless the log is being cleaned. @return whether it ran */
+    /**
+     * Runs work that removes old segments, unless the log is being cleaned.
+     *
+     * @return whether the work ran
+     */
     public boolean exclusively(TopicPartition topicPartition, Runnable work) {
         if (!states.tryBegin(topicPartition)) {
             return false;
@@ -302,7 +312,7 @@ public final class LogCleaner {
         return true;
     }
 
-    /** Runs work on a log while no pass can run. A running one is aborted first. */
+    /** Runs work on a log while no pass can run. A running pass is aborted first. */
     public void paused(TopicPartition topicPartition, Runnable work) {
         states.pause(topicPartition);
         try {
@@ -312,12 +322,12 @@ public final class LogCleaner {
         }
     }
 
-    /** After a truncation: what was clean beyond {@code offset} is gone. */
+    /** Lowers the log's cleaned offset after a truncation to {@code offset}. */
     public void truncated(PartitionLog log, long offset) {
         offsets.lowerTo(log, offset);
     }
 
-    /** After a deletion: later logs of the same names start dirty. */
+    /** Drops the state of deleted logs, so that later logs with the same names are cleaned from their start. */
     public void forget(Collection<PartitionLog> gone) {
         gone.forEach(log -> uncleanable.remove(log.topicPartition()));
         offsets.remove(gone);

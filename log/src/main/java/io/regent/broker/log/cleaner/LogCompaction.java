@@ -35,10 +35,10 @@ import org.slf4j.LoggerFactory;
 final class LogCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
 
-    /** An MD5 hash and an offset. */
+    /** An entry of the offset map consists of an MD5 hash and an offset. */
     private static final int BYTES_PER_KEY = 24;
 
-    /** Room for about 2,700 keys, so that a small dirty part always fits. */
+    /** The smallest offset map has room for about 2,700 keys, so that a small dirty part always fits. */
     private static final long MIN_MAP_BYTES = 64L << 10;
 
     private final CleaningCandidate candidate;
@@ -121,7 +121,10 @@ final class LogCompaction {
         return LogSegments.sizeInBytes(log.store().segments().values(0, offset));
     }
 
-    /** As large as this pass can need, since most are small, and not larger than allowed. */
+    /**
+     * Allocates an offset map that is only as large as this pass can need, up to the configured limit. Most passes are
+     * small.
+     */
     private OffsetMap newMap() throws NoSuchAlgorithmException {
         long mostKeys = candidate.firstUncleanable() - candidate.firstDirty();
         long needed = (long) ((mostKeys + 1.0) * BYTES_PER_KEY / resources.loadFactor());

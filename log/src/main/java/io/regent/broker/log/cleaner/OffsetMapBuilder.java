@@ -50,7 +50,7 @@ final class OffsetMapBuilder {
         return map.latestOffset() + 1;
     }
 
-    /** @return whether all of it went in */
+    /** @return whether all keys of the segment fit into the map */
     private boolean addSegment(LogSegment segment, long segmentEnd) throws IOException, DigestException {
         int position = segment.offsetIndex().lookup(candidate.firstDirty()).position;
         while (position < segment.log().sizeInBytes()) {

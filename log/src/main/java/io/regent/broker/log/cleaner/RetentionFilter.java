@@ -90,7 +90,7 @@ final class RetentionFilter extends RecordFilter {
     @Override
     protected boolean shouldRetainRecord(RecordBatch batch, Record record) {
         if (batch.magic() < RecordBatch.MAGIC_VALUE_V2 && record.offset() + 1 == end) {
-            // Batches of these formats cannot be empty.
+            // Keep the last record of the pass, because a batch in a format before v2 cannot be empty.
             return true;
         }
         if (discardBatch) {
@@ -100,7 +100,8 @@ final class RetentionFilter extends RecordFilter {
     }
 
     private boolean isNewest(RecordBatch batch, Record record) {
-        // A compacted topic takes no record without a key; one may be left from before it was compacted.
+        // A compacted topic rejects records without a key, but such records may remain from before compaction was
+        // enabled.
         if (!record.hasKey() || record.offset() < newestOffset(record)) {
             return false;
         }

@@ -17,7 +17,7 @@ public record CleanShutdown(long brokerEpoch, int logDirs) {
     private static final Pattern JSON =
             Pattern.compile("\\{\"version\":0,\"brokerEpoch\":(\\d{1,18}),\"logDirs\":(\\d{1,9})}");
 
-    /** Any other content, such as that of Kafka or an earlier release, names no epoch. */
+    /** Parses a marker. Content in any other form, as written by Kafka or an earlier release, yields no epoch. */
     static CleanShutdown parse(String content) {
         Matcher fields = JSON.matcher(content.strip());
         return fields.matches()
@@ -29,7 +29,9 @@ public record CleanShutdown(long brokerEpoch, int logDirs) {
         return "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + ",\"logDirs\":" + logDirs + "}";
     }
 
-    /** The epoch in the markers, if all directories of the last run and of this one have the same marker; otherwise -1. */
+    /**
+     * The epoch in the markers, if all directories of the last run and of this run have the same marker; otherwise -1.
+     */
     public static long commonEpoch(List<CleanShutdown> markers, int configuredDirs) {
         boolean agree = markers.size() == configuredDirs
                 && markers.stream().distinct().count() == 1

@@ -28,7 +28,7 @@ public final class DirectoryIdentity {
     }
 
     /**
-     * The directory's meta.properties; empty if it is new.
+     * The directory's meta.properties; empty if the directory is new.
      *
      * @throws KafkaException naming the file, when it cannot be understood
      */
@@ -49,7 +49,9 @@ public final class DirectoryIdentity {
         return read(logDir).map(MetaProperties::nodeId).orElse(OptionalInt.empty());
     }
 
-    /** @throws KafkaException naming the file, what it says and what was expected */
+    /**
+     * @throws KafkaException if the directory does not belong to this broker and cluster, or is prepared for Kafka 4
+     */
     public static void requireMatch(File logDir, int brokerId, String clusterId) throws IOException {
         if (new File(logDir, MIGRATION_JOURNAL).exists()) {
             throw new KafkaException("Log directory " + logDir + " is prepared for Kafka 4. Start Kafka with the new"

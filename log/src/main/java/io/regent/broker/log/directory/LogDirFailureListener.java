@@ -4,9 +4,8 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Is notified of log directories that went offline, each once, on the log manager's thread for failures; it must not
- * block for long. A directory that failed while the broker started is reported as soon as the start has gone through
- * the others.
+ * Receives one notification for each log directory that goes offline. The listener runs on the log manager's failure
+ * thread and must not block for long. A failure during startup is reported once the other directories are loaded.
  */
 @FunctionalInterface
 public interface LogDirFailureListener {
@@ -18,6 +17,9 @@ public interface LogDirFailureListener {
      */
     void logDirFailed(String logDir, Set<TopicPartition> lost);
 
-    /** The directory of the last {@link #logDirFailed} was the last one: this broker can store nothing any more. */
+    /**
+     * Called after {@link #logDirFailed} if no online directory is left, so that this broker can no longer store
+     * anything.
+     */
     default void noLogDirLeft() {}
 }

@@ -21,11 +21,11 @@ public final class LogDirList {
     }
 
     /**
-     * The directories as written in the configuration, each once. Empty entries, as from a template with an empty variable, are
-     * ignored.
+     * The directories as written in the configuration, each once. Empty entries, as from a template with an empty
+     * variable, are ignored.
      *
-     * @param working the working directory. An empty entry before others stands for it if it contains logs already, since their
-     *     partitions would be missing otherwise
+     * @param working the working directory. If this directory already holds a meta.properties, an empty entry that
+     *     precedes other entries refers to it, so that its partitions are not lost
      */
     public static List<Path> parse(String text, Path working) {
         Map<Path, Path> byPlace = new LinkedHashMap<>();

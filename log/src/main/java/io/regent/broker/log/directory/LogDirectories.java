@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log directories of a broker that work: opens and locks them, claims them, drops one that fails and closes the
+ * A broker's online log directories. This class opens, locks and claims them, drops failed directories, and closes the
  * rest cleanly. Any thread may call it. It never opens a partition's log.
  */
 public final class LogDirectories {
@@ -53,7 +53,7 @@ public final class LogDirectories {
         }
     }
 
-    /** Without those that failed, also if nobody has dropped them yet. */
+    /** Returns the online directories. A failed directory is excluded even before it has been dropped. */
     public List<LogDirectory> live() {
         return live.stream().filter(dir -> !isOffline(dir)).toList();
     }
@@ -68,7 +68,7 @@ public final class LogDirectories {
 
     public void claim(int brokerId, String clusterId) {
         List<LogDirectory> claimed = live();
-        // All are checked before any is written: a mixed set of directories must stay as it is.
+        // Check all directories before writing to any, so that a set with conflicting ids is left unchanged.
         for (LogDirectory dir : claimed) {
             onDisk(
                     dir,
@@ -93,7 +93,11 @@ public final class LogDirectories {
         }
     }
 
-    /** Removes a failed directory. @return whether it was the last one */
+    /**
+     * Removes a failed directory.
+     *
+     * @return whether it was the last online directory
+     */
     public boolean drop(String path) {
         Optional<LogDirectory> found =
                 live.stream().filter(dir -> dir.path().equals(path)).findFirst();
@@ -104,7 +108,10 @@ public final class LogDirectories {
         return found.isPresent() && live.isEmpty();
     }
 
-    /** Closes the logs, writes the last checkpoints and the clean-shutdown markers, and unlocks; all directories at once. */
+    /**
+     * Closes the logs, writes the last checkpoints and the clean-shutdown markers, and releases the locks. The
+     * directories are closed in parallel.
+     */
     public void close(List<PartitionLog> logs, CleanShutdown marker, int threadsPerDir) {
         List<LogDirectory> dirs = List.copyOf(live);
         inParallel(dirs, dirs.size(), dir -> {
@@ -134,7 +141,10 @@ public final class LogDirectories {
         }
     }
 
-    /** Waits for all, also when interrupted. The threads are never interrupted: that would close the files that they use. */
+    /**
+     * Processes the items in parallel and waits for all of them, even if the caller is interrupted. The threads are
+     * never interrupted: that would close the files that they use.
+     */
     private static <T> void inParallel(List<T> items, int threads, Consumer<T> work) {
         try (ExecutorService pool = Executors.newFixedThreadPool(
                 Math.max(1, threads),

@@ -88,7 +88,10 @@ public final class LogDirectory {
         return cleanerOffsets;
     }
 
-    /** Empty unless the last shutdown was clean. Removes the marker durably, so that any later crash is unclean. */
+    /**
+     * Returns the clean-shutdown marker, if there is one. Removes the marker durably, so that any later crash is
+     * unclean.
+     */
     public Optional<CleanShutdown> takeCleanMarker() throws IOException {
         try {
             String content = new String(Files.readAllBytes(cleanMarker), StandardCharsets.UTF_8);
@@ -124,7 +127,7 @@ public final class LogDirectory {
         unopened.remove(topicPartition);
     }
 
-    /** Does nothing if a log there still has to be recovered. */
+    /** Writes the clean-shutdown marker, unless a log in this directory still needs recovery. */
     void writeCleanMarker(CleanShutdown marker) throws IOException {
         if (!unopened.values().stream().allMatch(LogLoader.Checkpoints::clean)) {
             return;
@@ -138,7 +141,7 @@ public final class LogDirectory {
         }
     }
 
-    /** Without the checkpoint everything is recovered, so damage to it costs time, not data. */
+    /** Reads the recovery points. A damaged checkpoint loses no data: all logs are then recovered in full. */
     public Map<TopicPartition, Long> readRecoveryPoints() {
         return readOrNothing(recoveryPoints, "recovery points start at 0");
     }
@@ -173,7 +176,7 @@ public final class LogDirectory {
         recoveryPoints.write(points);
     }
 
-    /** Only log starts that cannot be derived from the segment files. */
+    /** Writes the log start offsets, omitting those that can be derived from the segment files. */
     public void checkpointLogStarts(Collection<PartitionLog> logs) throws IOException {
         Map<TopicPartition, Long> starts = new HashMap<>();
         unopened.forEach((topicPartition, origin) -> starts.put(topicPartition, origin.logStartOffset()));

@@ -41,7 +41,7 @@ final class CurrentLogs {
         return byTopic.getOrDefault(topic, Set.of()).stream().findAny();
     }
 
-    /** Adds a log, in the place of one that the partition may have. */
+    /** Adds a log, replacing any previous log of the partition. */
     synchronized void put(PartitionLog log) {
         Optional<PartitionLog> unused = remove(log.topicPartition());
         logs.put(log.topicPartition(), log);

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * The copy of a partition's log that is made in another directory of this broker, to take the log's place (KIP-113).
  *
  * <p>Any thread may call it. Its monitor keeps a copying step and a truncation of the partition's log apart, so that
- * nothing is copied that is being truncated. It never replaces the log by itself: {@link LogManager#promote} does.
+ * nothing is copied that is being truncated. It never replaces the log by itself: {@link LogMoves#finish} does.
  */
 public final class FutureLog {
     private static final Logger LOG = LoggerFactory.getLogger(FutureLog.class);
@@ -58,10 +58,10 @@ public final class FutureLog {
     }
 
     /**
-     * Copies what comes next.
+     * Copies the next batches.
      *
      * @param current the partition's log
-     * @param maxBytes of records; one batch comes whole even if it is longer
+     * @param maxBytes the limit on the bytes to copy; one batch comes whole even if it is longer
      * @return the step, and how many bytes were copied
      * @throws KafkaStorageException when a disk fails, or one of the logs is gone
      */
@@ -103,8 +103,9 @@ public final class FutureLog {
     }
 
     /**
-     * Truncates records that the log does not have: before a restart it may have been truncated while this copy was
-     * not. One step of the comparison that followers make with leaders (KIP-279).
+     * Removes records from this copy that the current log lacks. Before a restart, the current log may have been
+     * truncated while this copy was not. Each call is one step of the comparison that followers make with leaders
+     * (KIP-279).
      *
      * @return whether records were truncated
      */
@@ -140,7 +141,8 @@ public final class FutureLog {
 
     private void truncateCopyTo(long offset) {
         if (log.truncateTo(offset) == LogMaintenance.Truncated.FLUSHED) {
-            // This precedes new appends: above a stale recovery point they would not be recovered after a crash.
+            // Write the checkpoint before any new append. After a crash, recovery would skip new records below a stale
+            // recovery point.
             checkpoint.accept(log.logDir());
         }
     }
@@ -154,7 +156,7 @@ public final class FutureLog {
     /**
      * Truncates the partition's log, and then this copy likewise. A disk error of the copy ends the copy only.
      *
-     * @param truncation of the partition's log, which ends at {@code offset} afterwards, or below
+     * @param truncation truncates the partition's log, which ends at {@code offset} afterwards, or below
      */
     synchronized void truncateAlongside(Runnable truncation, long offset) {
         truncation.run();
@@ -168,8 +170,8 @@ public final class FutureLog {
     }
 
     /**
-     * Takes over what is not in the records: topic id, leader epochs and high watermark. The records are equal, and
-     * neither log is written to meanwhile.
+     * Copies the current log's state that is not part of the records: topic id, leader epochs and high watermark. The
+     * records are equal, and neither log is written to meanwhile.
      */
     void inherit(PartitionLog current) {
         current.topicId().ifPresent(log::assignTopicId);

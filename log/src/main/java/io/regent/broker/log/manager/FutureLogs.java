@@ -48,7 +48,7 @@ final class FutureLogs {
         return futures.values().stream().map(FutureLog::log).toList();
     }
 
-    /** Begins a copy, which is empty yet. */
+    /** Creates an empty copy of the log in the destination directory. */
     FutureLog create(PartitionLog current, LogDirectory destination, LogConfig config) {
         TopicPartition topicPartition = current.topicPartition();
         File dir = new File(destination.dir(), LogDirNames.forFuture(topicPartition));

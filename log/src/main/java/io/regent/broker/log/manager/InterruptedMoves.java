@@ -13,10 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finishes moves between log directories that a crash interrupted, when the log was renamed for deletion already and its
- * copy did not have its name yet. Used at start, by one thread, before any log is opened.
+ * Finishes moves between log directories that a crash interrupted, after the log was renamed for deletion and before
+ * the copy got the log's name. Used at start, by one thread, before any log is opened.
  *
- * <p>A copy counts as complete only if its log is marked for deletion: the log of a lone copy may be in a missing directory.
+ * <p>A copy counts as complete only if its log is marked for deletion: the log of a lone copy may be in a missing
+ * directory.
  */
 final class InterruptedMoves {
     private static final Logger LOG = LoggerFactory.getLogger(InterruptedMoves.class);
@@ -25,7 +26,7 @@ final class InterruptedMoves {
     private final Set<TopicPartition> retired = new HashSet<>();
     private final List<File> copies = new ArrayList<>();
 
-    /** @param dirs of logs, in one log directory; their names are already validated */
+    /** @param dirs the partition directories of one log directory; their names are already validated */
     void add(List<File> dirs) {
         for (File dir : dirs) {
             if (LogDirNames.isFuture(dir)) {

@@ -10,7 +10,7 @@ final class LogDirFailures extends LogDirFailureChannel {
         super(Math.max(1, dirs));
     }
 
-    /** Has every directory treated as offline, without reporting a failure. */
+    /** Makes every directory count as offline, without reporting a failure. */
     void refuseAll() {
         refusesAll = true;
     }

@@ -48,8 +48,8 @@ final class LogDirectoryLoading {
     private final List<Snapshot> snapshots = new ArrayList<>();
 
     /**
-     * Makes the threads end. They are not interrupted: that would close the files that they use, which looks like a
-     * failed disk.
+     * Tells the loading threads to stop. They are not interrupted: that would close the files that they use, which
+     * looks like a failed disk.
      */
     private volatile boolean isOver;
 
@@ -60,7 +60,7 @@ final class LogDirectoryLoading {
     }
 
     /**
-     * What was found.
+     * The logs that were found in the directories.
      *
      * @param copies copies for moves into another directory, which continue
      * @param damaged the directories of logs that cannot be opened
@@ -112,7 +112,10 @@ final class LogDirectoryLoading {
         return epoch;
     }
 
-    /** After a clean shutdown each recovery point is the end of its log, which also reveals files that were removed. */
+    /**
+     * Finds the logs that have lost records. After a clean shutdown each recovery point equals its log's end, so a
+     * shorter or missing log reveals removed files.
+     */
     private Set<String> incompleteLogs() {
         Set<String> incomplete = new TreeSet<>();
         truncated.forEach(topicPartition -> incomplete.add(topicPartition.toString()));
@@ -136,7 +139,8 @@ final class LogDirectoryLoading {
     }
 
     /**
-     * Before anything is opened: logs that wait for deletion show that a move was interrupted, and are removed then.
+     * Completes interrupted moves. This must precede loading, which removes the logs marked for deletion that reveal
+     * such a move.
      */
     private void finishMoves(List<LogDirectory> directories) {
         InterruptedMoves moves = new InterruptedMoves();
@@ -210,7 +214,8 @@ final class LogDirectoryLoading {
         }
         List<File> dirs =
                 Stream.of(found).filter(dir -> !LogDirNames.isIgnored(dir)).toList();
-        // Before anything is opened: a directory that is not a log is an operator's mistake, and is reported at once.
+        // Check the names before opening any log: a directory that is not a log is an operator's mistake, and is
+        // reported at once.
         dirs.forEach(LogDirNames::parse);
         return dirs;
     }

@@ -87,7 +87,7 @@ final class LogHousekeeping {
         }
     }
 
-    /** An error of one log must not affect the others. */
+    /** Runs the work on every log and copy. An error in one log does not affect the others. */
     private void forEachLog(Consumer<PartitionLog> work) {
         for (PartitionLog log : manager.logsAndCopies()) {
             try {
@@ -102,7 +102,7 @@ final class LogHousekeeping {
 
     int deleteOldSegments() {
         int[] removed = {0};
-        // A log that is being cleaned has its turn next time.
+        // A log that is being cleaned is skipped until the next retention check.
         forEachLog(log -> cleaner.exclusively(log.topicPartition(), () -> removed[0] += log.deleteOldSegments()));
         return removed[0];
     }
@@ -183,7 +183,10 @@ final class LogHousekeeping {
         checkpointLogStarts(path);
     }
 
-    /** Schedules the same checkpoint, for callers that must not block. Calls made meanwhile share one write. */
+    /**
+     * Schedules a write of the directory's checkpoints, for callers that must not block. Calls made meanwhile share one
+     * write.
+     */
     void checkpointLater(String path) {
         if (checkpointsDue.add(path)) {
             environment.later(
@@ -240,7 +243,10 @@ final class LogHousekeeping {
                 "close-stray-log", log::closeHandlers, manager.settings().defaultLogConfig().fileDeleteDelayMs);
     }
 
-    /** Renames a copy that is not wanted any more, and removes it later. The cleaner never touched it. */
+    /**
+     * Renames a copy that is not wanted any more, and removes it later. The cleaner need not pause, because it never
+     * works on copies.
+     */
     void retireCopy(PartitionLog copy) {
         copy.renameForDeletion();
         removeLater(copy);
@@ -249,7 +255,7 @@ final class LogHousekeeping {
     /**
      * Puts a copy in the place of its log, which is removed later.
      *
-     * @throws KafkaStorageException when a disk fails; if it is the copy's, the log is in its place again
+     * @throws KafkaStorageException when a disk fails. If the copy's disk fails, the original log is restored
      */
     void replace(PartitionLog former, PartitionLog copy) {
         cleaner.paused(former.topicPartition(), () -> {

@@ -93,7 +93,7 @@ public final class LogManager implements AutoCloseable {
         this.moves = new LogMoves(this, lock, directories, housekeeping, futures, placement);
     }
 
-    /** The broker id that the directories were used with before, which can be read while another process has them. */
+    /** Reads the broker id that is stored in the directories. This works even while another process has locked them. */
     public static OptionalInt storedBrokerId(List<File> logDirs) throws IOException {
         for (File dir : logDirs) {
             OptionalInt id = DirectoryIdentity.brokerId(dir);
@@ -105,7 +105,7 @@ public final class LogManager implements AutoCloseable {
     }
 
     /**
-     * Checks that the directories belong to this broker and cluster, and writes it into the new ones.
+     * Checks that the directories belong to this broker and cluster, and writes both ids into new directories.
      *
      * @throws org.apache.kafka.common.KafkaException naming the file, what it says and what was expected
      */
@@ -122,7 +122,7 @@ public final class LogManager implements AutoCloseable {
     public void startup(Function<String, Properties> topicOverrides, LogDirFailureListener failureListener) {
         this.topicOverrides = topicOverrides.andThen(NewLogOverrides::of);
         long startMs = environment.time().hiResClockMs();
-        // One for all partitions of a topic, so that an invalid setting is logged once.
+        // All partitions of a topic share one configuration, so that an invalid setting is logged only once.
         Map<String, LogConfig> configs = new ConcurrentHashMap<>();
         var found = new LogDirectoryLoading(
                         settings,
@@ -142,8 +142,8 @@ public final class LogManager implements AutoCloseable {
     }
 
     /**
-     * The broker epoch that the last clean shutdown recorded, if {@link #startup} found every directory and every log as that
-     * left them. Otherwise {@link RegistrationMark#UNCLEAN}.
+     * The broker epoch that the last clean shutdown recorded, if {@link #startup} found every directory and every log
+     * as that shutdown left them. Otherwise {@link RegistrationMark#UNCLEAN}.
      */
     public long previousBrokerEpoch() {
         return previousBrokerEpoch;
@@ -154,12 +154,15 @@ public final class LogManager implements AutoCloseable {
         return directories.live().stream().map(LogDirectory::lockFile).toList();
     }
 
-    /** Sets the source of the epoch that {@link #close} records. While it gives -1, the previous epoch is recorded again. */
+    /**
+     * Sets the source of the epoch that {@link #close} records. If the source returns -1, the previous epoch is
+     * recorded again.
+     */
     public void setBrokerEpoch(LongSupplier latest) {
         this.brokerEpoch = latest;
     }
 
-    /** Changes where the configuration of logs that are opened from now on comes from. */
+    /** Sets the source of topic overrides for logs that are opened from now on. */
     public void setTopicOverrides(Function<String, NewLogOverrides> newTopicOverrides) {
         this.topicOverrides = newTopicOverrides;
     }
@@ -209,19 +212,19 @@ public final class LogManager implements AutoCloseable {
         return settings.logDirs().stream().map(File::getAbsolutePath).toList();
     }
 
-    /** The directories that work, as absolute paths. */
+    /** The absolute paths of the online log directories. */
     public Set<String> liveLogDirs() {
         return directories.live().stream().map(LogDirectory::path).collect(Collectors.toUnmodifiableSet());
     }
 
     /**
-     * The partition's log, created where {@link LogMoves#prefer} said, or in the directory with the fewest logs, if there
-     * is none.
+     * Returns the partition's log. A missing log is created in the directory chosen by {@link LogMoves#prefer}, or else
+     * in the directory with the fewest logs.
      *
      * @param topicId recorded in partition.metadata
-     * @param isNew whether the partition was never here before; if it may have been, it is not created anew while a
-     *     directory that may hold it is offline
-     * @throws KafkaStorageException when no directory can take it
+     * @param isNew whether the partition was never here before. If false, no log is created while a directory that may
+     *     hold the old log is offline
+     * @throws KafkaStorageException when no directory can take the log
      * @throws org.apache.kafka.common.errors.InconsistentTopicIdException when the log belongs to another topic id
      */
     public PartitionLog getOrCreate(TopicPartition topicPartition, Optional<Uuid> topicId, boolean isNew) {
@@ -313,8 +316,8 @@ public final class LogManager implements AutoCloseable {
     }
 
     /**
-     * Truncates logs to the given offsets; those that end below are left alone. After the return, a crash does not
-     * restore records that were truncated below the recovery point.
+     * Truncates logs to the given offsets; logs that end below their offset are left alone. After the return, a crash
+     * does not restore records that were truncated below the recovery point.
      *
      * @throws KafkaStorageException when a disk fails
      */
@@ -331,15 +334,16 @@ public final class LogManager implements AutoCloseable {
                 });
             }));
         } finally {
-            // This precedes new appends: above a stale recovery point they would not be recovered after a crash.
+            // Write the checkpoint before any new append. After a crash, recovery would skip new records below a stale
+            // recovery point.
             touched.forEach(housekeeping::checkpointRecoveryPoints);
         }
     }
 
     /**
-     * Empties a log, which then ends at {@code offset}. Durable on return.
+     * Empties a log, which then ends at {@code offset}. The change is durable on return.
      *
-     * @param logStartOffset where it starts, if lower
+     * @param logStartOffset the log start, if lower than {@code offset}
      */
     public void truncateFullyAndStartAt(TopicPartition topicPartition, long offset, OptionalLong logStartOffset) {
         getLog(topicPartition).ifPresent(log -> {
@@ -347,8 +351,8 @@ public final class LogManager implements AutoCloseable {
             long end = log.logEndOffset();
             futures.truncate(
                     topicPartition, 0, () -> housekeeping.truncateFullyAndStartAt(log, offset, logStartOffset));
-            // Each new replica of a topic under retention moves forward. A checkpoint for each would cost the square of
-            // their number.
+            // Write the checkpoint only if the log end moved back. Every new replica of a topic under retention moves
+            // forward, and a checkpoint for each would take quadratic time.
             if (offset < end) {
                 housekeeping.checkpointRecoveryPoints(log.logDir());
             }
@@ -356,7 +360,10 @@ public final class LogManager implements AutoCloseable {
         });
     }
 
-    /** This precedes new appends: after a crash, the former log start would hide them. */
+    /**
+     * Checkpoints a lowered log start before any new append. After a crash, the old log start would hide the new
+     * records.
+     */
     private void checkpointIfStartMovedBack(PartitionLog log, long formerStart) {
         if (log.logStartOffset() < formerStart) {
             housekeeping.checkpointLogStarts(log.logDir());
@@ -389,7 +396,7 @@ public final class LogManager implements AutoCloseable {
     }
 
     private Optional<PartitionLog> takeOut(TopicPartition topicPartition) {
-        // Before the log: a copy beside a log that waits for deletion would take its place at the next start.
+        // Drop the copy before the log. At the next start, a copy would replace a log that is marked for deletion.
         moves.drop(topicPartition);
         placement.forget(topicPartition);
         Optional.ofNullable(damaged.remove(topicPartition))
@@ -397,7 +404,9 @@ public final class LogManager implements AutoCloseable {
         return logs.remove(topicPartition);
     }
 
-    /** A later log of the same name must not inherit offsets of one that is gone. */
+    /**
+     * Removes deleted logs from the checkpoints, so that a later log of the same name does not inherit their offsets.
+     */
     private void forget(List<PartitionLog> gone) {
         housekeeping.cleaner().forget(gone);
         gone.stream().map(PartitionLog::logDir).distinct().forEach(housekeeping::checkpointAll);
@@ -427,8 +436,8 @@ public final class LogManager implements AutoCloseable {
     }
 
     /**
-     * Writes a high watermark for each log into its directory. Unchanged ones are written too: that is how an idle broker finds
-     * that a disk has failed.
+     * Writes a high watermark for each log into its directory. Unchanged values are written too: that is how an idle
+     * broker finds that a disk has failed.
      */
     public void writeHighWatermarks(ToLongFunction<PartitionLog> highWatermark) {
         for (LogDirectory dir : directories.live()) {

@@ -51,7 +51,7 @@ public record LogManagerSettings(
     /**
      * Reads Kafka's keys.
      *
-     * @param config of any class whose definition holds the keys of Kafka's brokers
+     * @param config any configuration that defines the keys of Kafka's brokers
      * @throws org.apache.kafka.common.config.ConfigException naming the key, when a value is impossible
      */
     public static LogManagerSettings from(AbstractConfig config) {
@@ -75,7 +75,7 @@ public record LogManagerSettings(
                 cleaner(config));
     }
 
-    /** The same for a node that stores nothing. */
+    /** Returns these settings without log directories, for a node that stores no partitions. */
     public LogManagerSettings withoutLogDirs() {
         return new LogManagerSettings(
                 List.of(), recoveryThreadsPerDir, defaultLogConfig, intervals, producers, cleaner);

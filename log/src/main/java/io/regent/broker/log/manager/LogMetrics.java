@@ -36,7 +36,7 @@ final class LogMetrics {
     }
 
     private static Map<String, String> tags(TopicPartition topicPartition) {
-        // Kafka's order, which is part of the bean's name.
+        // The tags are in Kafka's order, because the order is part of the bean's name.
         Map<String, String> tags = new LinkedHashMap<>();
         tags.put("topic", topicPartition.topic());
         tags.put("partition", Integer.toString(topicPartition.partition()));

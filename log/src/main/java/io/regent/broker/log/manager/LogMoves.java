@@ -30,7 +30,7 @@ public final class LogMoves {
     private final FutureLogs futures;
     private final LogPlacement placement;
 
-    /** @param lock the manager's, under which logs come and go */
+    /** @param lock the log manager's lock, under which logs are added and removed */
     LogMoves(
             LogManager manager,
             Object lock,
@@ -62,9 +62,11 @@ public final class LogMoves {
      *
      * @return the copy to be filled; empty when the log is already there
      * @throws LogDirNotFoundException when the directory is none of log.dirs
-     * @throws KafkaStorageException when it is offline, or another one is, which may hold a copy already
+     * @throws KafkaStorageException when the destination is offline, or another directory that may already hold a copy
+     *     is offline
      * @throws ReplicaNotAvailableException when there is no such log
      * @throws org.apache.kafka.common.errors.InvalidTopicException when the topic's name is too long for a copy's
+     *     directory name
      */
     public Optional<FutureLog> begin(TopicPartition topicPartition, String logDir) {
         synchronized (lock) {
@@ -143,8 +145,8 @@ public final class LogMoves {
      * Copies the rest and puts the copy in its log's place. The caller holds the partition's lock, so that nothing else
      * changes the log meanwhile.
      *
-     * @param maxBytes of records to be copied still
-     * @return what is the partition's log now; empty when there was more to copy, or the copy was abandoned
+     * @param maxBytes the limit on the remaining bytes to copy
+     * @return the partition's new log; empty when there was more to copy, or the copy was abandoned
      * @throws KafkaStorageException when a disk fails
      */
     public Optional<PartitionLog> finish(FutureLog copy, int maxBytes) {
@@ -163,7 +165,7 @@ public final class LogMoves {
             futures.remove(topicPartition);
             manager.replace(copy.log());
         }
-        // If the log ever moves back there, it must not find old offsets.
+        // Rewrite the old directory's checkpoints, so that the log finds no stale offsets if it ever moves back.
         housekeeping.checkpointLater(former.get().logDir());
         LOG.info(
                 "Moved {} from {} to {}",

@@ -15,8 +15,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class LogPlacement {
     /**
-     * A client may choose a directory for any partition, also for one that is never created. Further choices are
-     * ignored.
+     * The limit on remembered choices, beyond which new choices are ignored. A client may choose directories for
+     * partitions that are never created.
      */
     private static final int MAX_REMEMBERED = 100_000;
 

@@ -4,10 +4,10 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The overrides of its topic with which a log is created.
+ * The topic overrides with which a log is created.
  *
- * @param settled is incomplete while the values are provisional. Their source passes the real ones to {@link
- *     LogManager#updateConfig} before it completes this future
+ * @param settled is incomplete while the values are provisional. Their source passes the final values to
+ *     {@link LogManager#updateConfig} before it completes this future
  */
 public record NewLogOverrides(Properties values, CompletableFuture<?> settled) {
     /** Overrides that are not provisional. */

@@ -44,7 +44,10 @@ final class TopicDefaults {
         }
     }
 
-    /** Kafka ignores it since the inter-broker protocol 3.0, and so must its peers: upgraded clusters still have it. */
+    /**
+     * Removes message.format.version. Upgraded clusters still set this key, but Kafka has ignored it since inter-broker
+     * protocol 3.0.
+     */
     @SuppressWarnings("deprecation")
     private static void formatVersionIsIgnored(Map<String, Object> defaults) {
         defaults.remove(TopicConfig.MESSAGE_FORMAT_VERSION_CONFIG);

@@ -12,14 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies a topic's own settings to the broker's defaults. An invalid setting is logged and ignored, and all others
- * count: without retention.ms or cleanup.policy, records of the topic would be deleted. Stateless; any thread may call
- * it.
+ * Applies a topic's own settings to the broker's defaults. An invalid setting is logged and ignored, but the valid
+ * settings still apply: without retention.ms or cleanup.policy, records of the topic would be deleted. Stateless; any
+ * thread may call it.
  */
 final class TopicOverrides {
     private static final Logger LOG = LoggerFactory.getLogger(TopicOverrides.class);
 
-    /** An entry of a time index; a segment whose index has no room for one cannot be made. */
+    /** The size of one time index entry. A segment cannot be created with a smaller index. */
     private static final int MIN_INDEX_BYTES = 12;
 
     private TopicOverrides() {}
@@ -58,17 +58,21 @@ final class TopicOverrides {
                 boolean stays = known.isPresent()
                         && add(good, key, known.get(), defaults).isEmpty();
                 LOG.error(
-                        "Topic {} has an invalid value for {}, which {}: {}",
-                        topic,
+                        "Ignoring invalid {} of topic {}: {}. Keeping {}.",
                         key,
-                        stays ? "stays at " + known.get() : "is ignored",
-                        refusal.get());
+                        topic,
+                        refusal.get(),
+                        stays ? known.get() : "the broker's default");
             }
         }
         return good;
     }
 
-    /** Adds a setting if it is valid, also together with those before. @return why it is invalid */
+    /**
+     * Adds a setting if it is valid together with the settings added so far.
+     *
+     * @return the reason if the setting is invalid
+     */
     private static Optional<String> add(Properties good, String key, Object value, LogConfig defaults) {
         good.put(key, value);
         try {
@@ -80,7 +84,10 @@ final class TopicOverrides {
         }
     }
 
-    /** Records are stored in the newest format, whatever this says, as by Kafka since the inter-broker protocol 3.0. */
+    /**
+     * Drops message.format.version. Records are always stored in the newest format, as in Kafka since inter-broker
+     * protocol 3.0.
+     */
     @SuppressWarnings("deprecation") // Upgraded clusters still have this key.
     private static Properties withoutFormatVersion(String topic, Properties overrides) {
         Properties rest = new Properties();

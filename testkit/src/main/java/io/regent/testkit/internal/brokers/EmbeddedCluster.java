@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class EmbeddedCluster implements RunningCluster {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
 
-    /** Longer than the ZooKeeper session of a hung controller lasts, even on a busy machine. */
+    /** The limit on each wait, which outlasts the ZooKeeper session of a hung controller even on a busy machine. */
     private static final long WAIT_S = 60;
 
     private static final long POLL_MS = 5;
@@ -81,7 +81,7 @@ public final class EmbeddedCluster implements RunningCluster {
     }
 
     private void startAll(ClusterPlan plan) {
-        // The fixed ports come first, so that no random one takes them.
+        // The fixed ports come first, so that no random choice takes them.
         Optional<Integer> fixedZooKeeperPort = plan.zookeeperPort().stream()
                 .mapToObj(port -> ports.fixed(port, "ZooKeeper", "zookeeperPort(...)"))
                 .findAny();
@@ -89,7 +89,8 @@ public final class EmbeddedCluster implements RunningCluster {
                 .mapToObj(id -> reservePort(plan, id))
                 .toList();
         if (plan.zookeeperConnect().isEmpty()) {
-            // A thousand classes that every broker needs. They take one processor as long as ZooKeeper takes another.
+            // Preload a thousand classes that every broker needs. That takes about as long as ZooKeeper's start, and
+            // runs in parallel.
             THREADS.execute(ApiKeys.PRODUCE::latestVersion);
             zooKeeper = Optional.of(
                     EmbeddedZooKeeper.start(fixedZooKeeperPort.orElseGet(ports::next), dir.resolve("zookeeper")));
@@ -168,7 +169,7 @@ public final class EmbeddedCluster implements RunningCluster {
         return properties;
     }
 
-    /** Does this with all nodes at once, and throws the first failure when all have ended. */
+    /** Runs the action on all nodes in parallel. A failure is thrown only after all actions have ended. */
     private void withAllNodes(Consumer<Node> action) {
         CompletableFuture<?>[] all = nodes.values().stream()
                 .map(node -> CompletableFuture.runAsync(() -> action.accept(node), THREADS))
@@ -204,7 +205,7 @@ public final class EmbeddedCluster implements RunningCluster {
                 .toList();
     }
 
-    /** Returns what the search finds first. */
+    /** Repeats the search until it has a result, and returns that result. */
     private static <T> T await(String wanted, Supplier<Optional<T>> search) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
         Optional<T> found = search.get();
@@ -276,7 +277,7 @@ public final class EmbeddedCluster implements RunningCluster {
     public void stop(int id) {
         Node node = node(id);
         node.stop();
-        // Another thread may start it again meanwhile.
+        // Another thread may start the broker again meanwhile.
         awaitAll(
                 "all brokers to notice the stop of broker " + id,
                 broker -> !node.isDown() || !broker.liveBrokerIds().contains(id));

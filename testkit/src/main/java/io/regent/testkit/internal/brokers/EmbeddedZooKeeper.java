@@ -9,7 +9,7 @@ import org.apache.zookeeper.util.ServiceUtils;
 
 /** Starts a ZooKeeper server in this JVM. */
 final class EmbeddedZooKeeper {
-    /** Sessions last two ticks at least. */
+    /** ZooKeeper's tick time. The shortest session timeout is two ticks. */
     private static final int TICK_MS = 500;
 
     private static final int ANY = -1;
@@ -18,9 +18,9 @@ final class EmbeddedZooKeeper {
     private EmbeddedZooKeeper() {}
 
     /**
-     * Listens on the loopback address.
+     * Starts a server on the loopback address.
      *
-     * @param data where it stores
+     * @param data the server's data directory
      */
     static TestingServer start(int port, Path data) {
         // A server with a fatal error would otherwise exit this JVM.
@@ -42,7 +42,7 @@ final class EmbeddedZooKeeper {
         } catch (Exception e) {
             throw new IllegalStateException("ZooKeeper cannot start", e);
         } finally {
-            // ZooKeeper's server sets the JVM's handler, which is the test's.
+            // Restore the test's default exception handler, which ZooKeeper's server has replaced.
             Thread.setDefaultUncaughtExceptionHandler(ofTest);
         }
     }

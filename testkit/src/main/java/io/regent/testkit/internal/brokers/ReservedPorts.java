@@ -13,16 +13,20 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * The TCP ports of one cluster, on the loopback address.
  *
- * <p>Nobody listens on such a port before its broker has started, or while it is down. So the UDP port of the same number is held
- * meanwhile, by which clusters in all JVMs see that it is taken. Other programs do not. Any thread.
+ * <p>Nobody listens on such a port before its broker has started, or while it is down. So the UDP port of the same
+ * number is held meanwhile, by which clusters in all JVMs see that the TCP port is taken. Other programs do not see
+ * this reservation. Any thread.
  */
 final class ReservedPorts implements AutoCloseable {
-    /** Below every system's ephemeral range, so that no outgoing connection takes the port of a broker that is down. */
+    /**
+     * The ports lie below every system's ephemeral range, so that no outgoing connection takes the port of a broker
+     * that is down.
+     */
     private static final int FIRST = 15_000;
 
     private static final int LAST = 32_000;
 
-    /** Enough even if nearly every port is taken. */
+    /** This many attempts are enough even if nearly every port is taken. */
     private static final int MAX_ATTEMPTS = 2_000;
 
     private final List<DatagramSocket> reservations = new CopyOnWriteArrayList<>();
@@ -41,9 +45,9 @@ final class ReservedPorts implements AutoCloseable {
     /**
      * Reserves the port that the user has chosen.
      *
-     * @param server who is to listen on it
-     * @param method the builder's, by which it was chosen
-     * @throws IllegalStateException if it is taken
+     * @param server the server that will listen on the port
+     * @param method the builder method that chose the port
+     * @throws IllegalStateException if the port is taken
      */
     int fixed(int port, String server, String method) {
         if (!reserve(port)) {
@@ -70,7 +74,7 @@ final class ReservedPorts implements AutoCloseable {
 
     private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
-            // As servers do: a port whose last connections are in TIME_WAIT counts as free.
+            // Reuse the address as servers do, so that a port with connections in TIME_WAIT counts as free.
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;

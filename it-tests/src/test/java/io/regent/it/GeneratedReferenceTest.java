@@ -14,8 +14,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
-import picocli.CommandLine.Help.Ansi;
 
 /**
  * Generates the references of commands and of Regent's keys from the code, and fails if a page differs. With
@@ -25,11 +23,10 @@ class GeneratedReferenceTest {
 
     private static final Path REFERENCE = Path.of(System.getProperty("regent.home", ".."), "docs", "reference");
     private static final String MARKER = "<!-- GeneratedReferenceTest writes the rest of this page. -->\n";
-    private static final int HELP_WIDTH = 120;
 
     @Test
-    void theCommandReferenceMatchesTheHelpOfEveryCommand() throws IOException {
-        check("commands.md", withSubcommands(Main.commandLine()).map(GeneratedReferenceTest::commandSection));
+    void theCommandReferenceMatchesTheDefinitionOfEveryCommand() throws IOException {
+        check("commands.md", CommandReference.sections(Main.commandLine().getCommandSpec()));
     }
 
     @Test
@@ -42,25 +39,6 @@ class GeneratedReferenceTest {
                         .map(GeneratedReferenceTest::keySection));
     }
 
-    private static Stream<CommandLine> withSubcommands(CommandLine command) {
-        return Stream.concat(
-                Stream.of(command),
-                command.getSubcommands().values().stream()
-                        .distinct()
-                        .filter(subcommand ->
-                                !subcommand.getCommandSpec().usageMessage().hidden())
-                        .flatMap(GeneratedReferenceTest::withSubcommands));
-    }
-
-    private static String commandSection(CommandLine command) {
-        String help = command.setUsageHelpWidth(HELP_WIDTH)
-                .getUsageMessage(Ansi.OFF)
-                .lines()
-                .map(line -> ("    " + line).stripTrailing())
-                .collect(joining("\n"));
-        return "\n## " + command.getCommandSpec().qualifiedName() + "\n\n" + help.stripTrailing() + "\n";
-    }
-
     private static String keySection(ConfigKey key) {
         String defaultValue = ConfigDef.convertToString(key.defaultValue, key.type);
         return """
@@ -69,15 +47,13 @@ class GeneratedReferenceTest {
 
                 %s
 
-                | type | default | valid values |
-                |---|---|---|
-                | %s | %s | %s |
+                Type: %s. Default: %s.%s
                 """.formatted(
                         key.name,
                         key.documentation,
                         key.type.name().toLowerCase(Locale.ROOT),
                         defaultValue == null || defaultValue.isEmpty() ? "empty" : "`" + defaultValue + "`",
-                        key.validator == null ? "any" : key.validator);
+                        key.validator == null ? "" : " Values: " + key.validator);
     }
 
     private static void check(String name, Stream<String> sections) throws IOException {

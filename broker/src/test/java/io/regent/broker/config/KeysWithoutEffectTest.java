@@ -14,7 +14,7 @@ class KeysWithoutEffectTest {
     void theManualHasTheSameList() throws IOException {
         List<String> manual = Files.readAllLines(Path.of("..", "docs", "reference", "keys.md"));
         assertThat(KeysWithoutEffect.GROUPS)
-                .map(group -> "| `" + String.join("`, `", group.keys()) + "` | " + group.reason() + " |")
+                .map(group -> "- `" + String.join("`, `", group.keys()) + "`: " + group.reason())
                 .isSubsetOf(manual);
     }
 

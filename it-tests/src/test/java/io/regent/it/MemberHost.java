@@ -50,7 +50,8 @@ final class MemberHost implements AutoCloseable {
     }
 
     static MemberHost ofLibrdkafka(String bootstrap) throws IOException {
-        Programs.requirePackage("python-confluent-kafka of conda-forge (see docs/development/testing.md)", LIBRDKAFKA);
+        Programs.requireCondaPackage(
+                "python-confluent-kafka of conda-forge (see docs/development/testing.md)", LIBRDKAFKA);
         return new MemberHost(new ProcessBuilder(
                 LIBRDKAFKA.resolve("bin/python").toString(), "src/test/resources/librdkafka-members.py", bootstrap));
     }

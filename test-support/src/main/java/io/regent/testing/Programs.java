@@ -3,6 +3,7 @@ package io.regent.testing;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
@@ -18,11 +19,14 @@ public final class Programs {
 
     /** Returns the executable of a program on the PATH. */
     public static File find(String program) {
+        return onPath(program).orElseGet(() -> missing(program + " is not on the PATH"));
+    }
+
+    private static Optional<File> onPath(String program) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(directory -> new File(directory, program))
                 .filter(File::canExecute)
-                .findFirst()
-                .orElseGet(() -> missing(program + " is not on the PATH"));
+                .findFirst();
     }
 
     /** Returns normally only if the program is on the PATH. */
@@ -35,6 +39,14 @@ public final class Programs {
         if (!Files.isDirectory(directory)) {
             missing(debianPackage + " is not installed");
         }
+    }
+
+    /** Returns normally only if the conda environment exists. CI cannot create it without micromamba, and then skips the test too. */
+    public static void requireCondaPackage(String condaPackage, Path environment) {
+        Assumptions.assumeTrue(
+                Files.isDirectory(environment) || onPath("micromamba").isPresent(),
+                condaPackage + " is not installed, nor is micromamba");
+        requirePackage(condaPackage, environment);
     }
 
     private static File missing(String reason) {

@@ -130,16 +130,17 @@ class LauncherScriptTest {
                 .doesNotContain("-Xmx1g");
     }
 
-    @Test
-    void theCheckGetsTheLoginAndPlugInsOfTheNodeButNotItsJmxPort() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"check", "replicas", "maintenance", "migrate"})
+    void aCommandThatReadsZooKeeperGetsTheLoginAndPlugInsOfTheNodeButNotItsJmxPort(String command) throws Exception {
         Map<String, String> ofNode = Map.of("KAFKA_OPTS", "-Da=1", "CLASSPATH", "/plugins/*", "JMX_PORT", "9999");
-        assertThat(run(java("25", release("25", "Any")), ofNode, "check"))
+        assertThat(run(java("25", release("25", "Any")), ofNode, command))
                 .contains("-Da=1", home + "/lib/cli-1.0.jar:/plugins/*", "-Xmx2g")
                 .noneMatch(line -> line.contains("jmxremote"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topic", "produce", "consume", "group", "user", "health"})
+    @ValueSource(strings = {"topic", "produce", "consume", "group", "user", "health", "feature"})
     void aClientCommandGetsThePropertiesOfKafkaOptsButNotThePortsOfABroker(String command) throws Exception {
         String ofBroker = "-javaagent:exporter.jar=9999 -Da=1 -Dcom.sun.management.jmxremote.port=9999";
         assertThat(run(java("25", release("25", "Any")), Map.of("KAFKA_OPTS", ofBroker), command))

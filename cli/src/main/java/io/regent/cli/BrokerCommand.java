@@ -53,6 +53,17 @@ final class BrokerCommand implements Runnable {
     }
 
     private static BrokerServer start(Path file, Map<String, String> overrides) {
+        Service service = Service.ofThisProcess();
+        BrokerConfig config = service.parse(() -> load(file, overrides));
+        if (config.hasBrokerRole()) {
+            service.warnOfTemporary("log.dirs", config.logDirs());
+        }
+        BrokerServer server = BrokerServer.start(config, new Halt());
+        Runtime.getRuntime().addShutdownHook(new Thread(server::shutdown, "broker-shutdown"));
+        return server;
+    }
+
+    private static BrokerConfig load(Path file, Map<String, String> overrides) {
         Path located = ServerFile.locate(file, "server.properties");
         Map<String, String> all = new HashMap<>(ClusterFiles.defaultsFor(located));
         if (!all.isEmpty()) {
@@ -60,9 +71,7 @@ final class BrokerCommand implements Runnable {
                     .removeAll(PropertiesFile.read(located, overrides).values().keySet());
         }
         all.putAll(overrides);
-        BrokerServer server = BrokerServer.start(BrokerConfig.load(located, all), new Halt());
-        Runtime.getRuntime().addShutdownHook(new Thread(server::shutdown, "broker-shutdown"));
-        return server;
+        return BrokerConfig.load(located, all);
     }
 
     private static BrokerServer startInContainer(Path file, Map<String, String> overrides) {

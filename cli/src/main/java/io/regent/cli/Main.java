@@ -29,7 +29,8 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 
 /**
- * Entry point of the {@code regent} process: parses the command line, runs the command, and exits with 0 or 1.
+ * Entry point of the {@code regent} process: parses the command line, runs the command, and exits with 0 or 1. Only a
+ * {@link Service} has a third exit code.
  *
  * <p>Called once, by the JVM. Prints no stack trace for errors that the user can fix.
  */
@@ -153,11 +154,14 @@ public final class Main {
             err.println(command + ": internal error: " + e);
             e.printStackTrace(err);
         }
-        return FAILURE;
+        return e instanceof Service.InvalidFile ? Service.InvalidFile.EXIT_CODE : FAILURE;
     }
 
     private static boolean isForTheUser(Exception e) {
-        return e instanceof CommandFailure || e instanceof ConfigException || e instanceof StartupException;
+        return e instanceof CommandFailure
+                || e instanceof ConfigException
+                || e instanceof StartupException
+                || e instanceof Service.InvalidFile;
     }
 
     /** A list under a heading keeps a line for each entry. Any other message becomes one line. */

@@ -5,6 +5,7 @@ import io.regent.cli.node.ZooKeeperNode;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,7 +34,18 @@ final class ZooKeeperCommand implements Runnable {
     @Override
     public void run() {
         PrintWriter out = spec.commandLine().getOut();
-        Path located = ServerFile.locate(file, "zookeeper.properties");
-        new ZooKeeperNode(ZooKeeperConfig.of(located, overrides), out::println).run();
+        Service service = Service.ofThisProcess();
+        ZooKeeperConfig config = service.parse(this::load);
+        service.warnOfTemporary("dataDir", List.of(config.getDataDir().toPath()));
+        if (!config.getDataLogDir().equals(config.getDataDir())) {
+            service.warnOfTemporary("dataLogDir", List.of(config.getDataLogDir().toPath()));
+        }
+        new ZooKeeperNode(config, out::println).serve();
+    }
+
+    private ZooKeeperConfig load() {
+        ZooKeeperConfig config = ZooKeeperConfig.of(ServerFile.locate(file, "zookeeper.properties"), overrides);
+        config.parse();
+        return config;
     }
 }

@@ -45,6 +45,11 @@ public final class ZooKeeperNode implements Runnable {
     @Override
     public void run() {
         config.parse();
+        serve();
+    }
+
+    /** Does what {@link #run} does, with a configuration that the caller has parsed. */
+    public void serve() {
         try (ZkServerSecurity security = config.installSecurity()) {
             DatadirCleanupManager cleanup = new DatadirCleanupManager(
                     config.getDataDir(),

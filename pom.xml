@@ -52,6 +52,8 @@
     <!-- -DskipTests skips integration tests too; failsafe reads only its own property. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <!-- The build runs its programs with the toolchain's java when Maven runs on a JDK that is too old for Regent. -->
+    <java.command>java</java.command>
 
     <!-- "mvn validate -Dformat=apply" formats the code. -->
     <format>check</format>
@@ -504,6 +506,15 @@
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.1.0</version>
         </plugin>
+        <!-- Unlike Ant, this plugin knows the toolchain. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.5.1</version>
+          <configuration>
+            <executable>${java.command}</executable>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -701,6 +712,16 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- No toolchain is selected when Maven's own JDK is new enough, and the java on the PATH may be an older one. -->
+    <profile>
+      <id>jdk-of-maven</id>
+      <activation>
+        <jdk>[21,)</jdk>
+      </activation>
+      <properties>
+        <java.command>${java.home}/bin/java</java.command>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -21,23 +21,79 @@
   <properties>
     <package>${project.build.directory}/regent-${project.version}.tar.gz</package>
     <share>${project.build.directory}/share</share>
-    <!-- The toolchain's, when Maven runs on a JDK that is too old for Regent. -->
-    <java.command>java</java.command>
+    <notices>${project.build.directory}/notices</notices>
   </properties>
 
   <build>
     <!-- Also with -Dquick: tests and people look for the packages here, and this module compiles nothing. -->
     <directory>${project.basedir}/target</directory>
     <plugins>
-      <!-- The completion scripts, from the commands of this build. Unlike Ant, this plugin knows the toolchain. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>list-the-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>list</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputAbsoluteArtifactFilename>true</outputAbsoluteArtifactFilename>
+              <outputFile>${project.build.directory}/libraries.txt</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>prepare-the-directory</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <!-- Tests and the image find the packages by a pattern, which must match no other version. -->
+                <delete>
+                  <fileset dir="${project.build.directory}" includes="regent-*.tar.gz,regent_*.deb" excludes="regent-${project.version}.tar.gz,regent_${project.version}_all.deb"/>
+                </delete>
+                <mkdir dir="${share}/man/man1"/>
+                <gzip src="${project.basedir}/regent.1" destfile="${share}/man/man1/regent.1.gz"/>
+                <gzip src="${project.basedir}/debian/changelog" destfile="${project.build.directory}/changelog.gz"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.1</version>
-        <configuration>
-          <executable>${java.command}</executable>
-        </configuration>
         <executions>
+          <!-- Writes NOTICE, the licences and the SBOM, and fails if a library has no known licence. -->
+          <execution>
+            <id>write-the-notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>../dist/licenses/Notices.java</argument>
+                <argument>..</argument>
+                <argument>io.regent:regent:${project.version}</argument>
+                <argument>application</argument>
+                <argument>${project.build.directory}/libraries.txt</argument>
+                <argument>${notices}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <!-- The completion scripts, from the commands of this build. -->
           <execution>
             <id>complete-bash</id>
             <phase>prepare-package</phase>
@@ -45,7 +101,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <commandlineArgs>-classpath %classpath io.regent.cli.Main completion bash</commandlineArgs>
+              <commandlineArgs>-XX:TieredStopAtLevel=1 -classpath %classpath io.regent.cli.Main completion bash</commandlineArgs>
               <outputFile>${share}/bash-completion/completions/regent</outputFile>
             </configuration>
           </execution>
@@ -56,7 +112,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <commandlineArgs>-classpath %classpath io.regent.cli.Main completion zsh</commandlineArgs>
+              <commandlineArgs>-XX:TieredStopAtLevel=1 -classpath %classpath io.regent.cli.Main completion zsh</commandlineArgs>
               <outputFile>${share}/zsh/site-functions/_regent</outputFile>
             </configuration>
           </execution>
@@ -101,7 +157,7 @@
               <skipPOMs>false</skipPOMs>
               <attach>false</attach>
               <changesEnabled>false</changesEnabled>
-              <!-- 0.1.0~SNAPSHOT: for Debian that is older than 0.1.0. -->
+              <!-- Debian sorts 1.0.0~SNAPSHOT before 1.0.0. -->
               <snapshotExpand>true</snapshotExpand>
               <snapshotTemplate>SNAPSHOT</snapshotTemplate>
               <verbose>false</verbose>
@@ -132,24 +188,21 @@
                   <type>archive</type>
                   <includes>*/conf/*</includes>
                   <excludes>*/conf/server.properties</excludes>
-                  <conffile>true</conffile>
                   <mapper>
                     <type>perm</type>
                     <strip>2</strip>
-                    <prefix>/etc/regent</prefix>
+                    <prefix>/usr/share/regent/defaults</prefix>
                   </mapper>
                 </data>
                 <data>
                   <src>${project.basedir}/debian/server.properties</src>
-                  <dst>/etc/regent/server.properties</dst>
+                  <dst>/usr/share/regent/defaults/server.properties</dst>
                   <type>file</type>
-                  <conffile>true</conffile>
                 </data>
                 <data>
                   <src>${project.basedir}/debian/regent.default</src>
-                  <dst>/etc/default/regent</dst>
+                  <dst>/usr/share/regent/defaults/regent.default</dst>
                   <type>file</type>
-                  <conffile>true</conffile>
                 </data>
                 <data>
                   <src>${project.basedir}/debian/regent.service</src>
@@ -158,9 +211,8 @@
                 </data>
                 <data>
                   <src>${project.basedir}/debian/regent-zookeeper.default</src>
-                  <dst>/etc/default/regent-zookeeper</dst>
+                  <dst>/usr/share/regent/defaults/regent-zookeeper.default</dst>
                   <type>file</type>
-                  <conffile>true</conffile>
                 </data>
                 <data>
                   <src>${project.basedir}/debian/regent-zookeeper.service</src>
@@ -170,7 +222,7 @@
                 <data>
                   <src>${package}</src>
                   <type>archive</type>
-                  <includes>*/docs/**,*/*.md</includes>
+                  <includes>*/docs/**,*/examples/**,*/testkit/**,*/*.md,*/NOTICE,*/THIRD-PARTY-LICENSES,*/sbom.cdx.json</includes>
                   <mapper>
                     <type>perm</type>
                     <strip>1</strip>
@@ -188,9 +240,38 @@
                   <type>file</type>
                 </data>
                 <data>
-                  <src>${project.basedir}/../LICENSE</src>
+                  <src>${notices}/copyright</src>
                   <dst>/usr/share/doc/regent/copyright</dst>
                   <type>file</type>
+                </data>
+                <data>
+                  <src>${project.build.directory}/changelog.gz</src>
+                  <dst>/usr/share/doc/regent/changelog.gz</dst>
+                  <type>file</type>
+                </data>
+                <data>
+                  <src>${share}/man/man1/regent.1.gz</src>
+                  <dst>/usr/share/man/man1/regent.1.gz</dst>
+                  <type>file</type>
+                </data>
+                <!-- postinst fills these from /usr/share/regent/defaults. -->
+                <data>
+                  <type>template</type>
+                  <paths>
+                    <path>etc/default</path>
+                    <path>etc/regent</path>
+                  </paths>
+                </data>
+                <!-- The manual links to these two. -->
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/doc/regent/LICENSE</linkName>
+                  <linkTarget>../../common-licenses/Apache-2.0</linkTarget>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/share/doc/regent/conf</linkName>
+                  <linkTarget>../../regent/defaults</linkTarget>
                 </data>
                 <data>
                   <type>link</type>
@@ -209,17 +290,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- No toolchain is selected when Maven's own JDK is new enough, and the java on the PATH may be an older one. -->
-    <profile>
-      <id>jdk-of-maven</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <java.command>${java.home}/bin/java</java.command>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -145,6 +145,7 @@
             <configuration>
               <skip>${is.relocated}</skip>
               <outputFile>${relocated}</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
                 <includes>
                   <include>org.apache.kafka:*</include>
@@ -180,6 +181,26 @@
                   </excludes>
                 </filter>
               </filters>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The notices and the SBOM of the packages take the relocated libraries from this list. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>list-the-relocated-libraries</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>list</goal>
+            </goals>
+            <configuration>
+              <skip>${is.relocated}</skip>
+              <includeGroupIds>org.apache.kafka</includeGroupIds>
+              <sort>true</sort>
+              <outputFile>${project.build.outputDirectory}/META-INF/relocated-libraries.txt</outputFile>
             </configuration>
           </execution>
         </executions>

@@ -10,10 +10,6 @@
   <name>Regent :: testkit</name>
   <description>A cluster for tests of any project</description>
 
-  <properties>
-    <licences>LICENSE*,NOTICE*,META-INF/*LICENSE*,META-INF/*NOTICE*</licences>
-  </properties>
-
   <!-- A project that uses the testkit gets slf4j-api only. The brokers' libraries are inside the jar. -->
   <dependencies>
     <dependency>
@@ -79,25 +75,94 @@
               <goal>unpack-dependencies</goal>
             </goals>
             <configuration>
-              <excludes>**/module-info.class,META-INF/versions/**,META-INF/maven/**,META-INF/MANIFEST.MF,${licences}</excludes>
+              <excludes>**/module-info.class,META-INF/versions/**,META-INF/maven/**,META-INF/MANIFEST.MF,LICENSE*,NOTICE*,META-INF/*LICENSE*,META-INF/*NOTICE*</excludes>
               <outputDirectory>${project.build.outputDirectory}/META-INF/regent-libraries</outputDirectory>
             </configuration>
           </execution>
           <execution>
-            <id>put-their-licences-into-the-jar</id>
+            <id>list-the-libraries</id>
             <phase>prepare-package</phase>
             <goals>
-              <goal>unpack-dependencies</goal>
+              <goal>list</goal>
             </goals>
             <configuration>
-              <includes>${licences}</includes>
-              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
-              <markersDirectory>${project.build.directory}/unpacked-licences</markersDirectory>
-              <outputDirectory>${project.build.outputDirectory}/META-INF/regent-licences</outputDirectory>
+              <outputAbsoluteArtifactFilename>true</outputAbsoluteArtifactFilename>
+              <outputFile>${project.build.directory}/libraries.txt</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <!-- Writes NOTICE, the licences and the SBOM, and fails if a library has no known licence. -->
+          <execution>
+            <id>write-the-notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>../dist/licenses/Notices.java</argument>
+                <argument>..</argument>
+                <argument>io.regent:testkit:${project.version}</argument>
+                <argument>library</argument>
+                <argument>${project.build.directory}/libraries.txt</argument>
+                <argument>${project.build.outputDirectory}/META-INF</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- bin/release also builds the sources and the Javadoc. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <sourceFileIncludes>
+                    <include>io/regent/testkit/*.java</include>
+                  </sourceFileIncludes>
+                  <doclint>all,-missing</doclint>
+                  <detectOfflineLinks>false</detectOfflineLinks>
+                  <notimestamp>true</notimestamp>
+                  <bottom>Licensed under the Apache License 2.0.</bottom>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -2,7 +2,12 @@ package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.hash.Hashing;
+import io.regent.cli.common.Home;
 import io.regent.cli.node.BrokerProbe;
+import io.regent.cli.node.RegentJvm;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.ZipOutputStream;
 import org.apache.curator.test.TestingServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -66,6 +72,52 @@ class PackageIT {
         assertThat(output)
                 .content()
                 .matches("regent \\d\\S+ \\(commit [^)]+\\), Java " + System.getProperty("java.version") + "\\R");
+    }
+
+    @Test
+    void itsSbomHasEveryJarAndTheLibrariesInsideThem() throws IOException {
+        JsonNode sbom = new ObjectMapper()
+                .readTree(installed.home().resolve("sbom.cdx.json").toFile());
+        List<String> hashes = new ArrayList<>();
+        try (Stream<Path> jars = Files.list(installed.home().resolve("lib"))) {
+            for (Path jar : jars.toList()) {
+                hashes.add(Hashing.sha256().hashBytes(Files.readAllBytes(jar)).toString());
+            }
+        }
+
+        assertThat(sbom.findValuesAsText("content")).containsExactlyInAnyOrderElementsOf(hashes);
+        assertThat(String.join(" ", sbom.findValuesAsText("purl")))
+                .contains("/kafka-clients@3.9", "/kafka-clients@4.", "/boringssl@", "/zstd@");
+    }
+
+    @Test
+    void itHasNoticesAndLicencesFromTheJarsAndForJarsThatLackThem() {
+        assertThat(installed.home().resolve("NOTICE")).content().contains("Apache Commons IO", "Apache ZooKeeper");
+        assertThat(installed.home().resolve("THIRD-PARTY-LICENSES"))
+                .content()
+                .contains("in BoringSSL", "Luben Karavelov", "Eclipse Public License");
+    }
+
+    @Test
+    void itsBuildRefusesALibraryWithoutAKnownLicence(@TempDir Path own) throws Exception {
+        Path jar = own.resolve("stranger-1.0.jar");
+        new ZipOutputStream(Files.newOutputStream(jar)).close();
+        Path list = Files.writeString(own.resolve("list"), "   org.example:stranger:jar:1.0:compile:" + jar + "\n");
+
+        PeerProcess.Result result = PeerProcess.run(
+                List.of(
+                        RegentJvm.currentJava(),
+                        "-XX:TieredStopAtLevel=1",
+                        Home.directory().resolve("dist/licenses/Notices.java").toString(),
+                        Home.directory().toString(),
+                        "io.regent:regent:1.0",
+                        "application",
+                        list.toString(),
+                        own.toString()),
+                "");
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.output()).contains("org.example:stranger:1.0 has no known licence");
     }
 
     @Test

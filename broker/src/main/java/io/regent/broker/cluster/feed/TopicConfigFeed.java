@@ -103,7 +103,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
         lastRead = Optional.of(read);
         if (overdue.isDone() && !read.config.isDone()) {
             awaitWhileConnected(read);
-            // The reuse counts from here, or a slow read would be repeated for each partition.
+            // The time for reuse starts now, so that a slow read is not repeated for each partition.
             lastRead = Optional.of(new Read(topic, System.nanoTime(), read.config));
         }
         if (!read.config.isDone()) {

@@ -18,7 +18,7 @@ public record TopicSettings(Map<String, Map<String, String>> overrides, int defa
         return minIsr(topic, defaultMinIsr);
     }
 
-    /** The same on a broker with this default. */
+    /** Returns the topic's {@code min.insync.replicas} on a broker with this default. */
     public OptionalInt minIsr(String topic, int brokerDefault) {
         Map<String, String> known = overrides.get(topic);
         if (known == null) {

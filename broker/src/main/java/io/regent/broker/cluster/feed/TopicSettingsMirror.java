@@ -43,7 +43,7 @@ final class TopicSettingsMirror implements EntityConfigCache.Listener, MetadataC
         return cache;
     }
 
-    /** The same instance until a setting changes. */
+    /** Returns the same instance until a setting changes. */
     synchronized TopicSettings current() {
         return current;
     }

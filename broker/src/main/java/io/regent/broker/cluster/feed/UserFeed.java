@@ -45,7 +45,7 @@ record UserFeed(ClientQuotaFeed quotas, CredentialProvider credentials) implemen
         credentials.updateCredentials(Sanitizer.desanitize(sanitizedUser), valid);
     }
 
-    /** Drops the exception, whose message contains the credential. */
+    /** The parser's exception is not passed on, since its message contains the credential. */
     private static boolean isValid(String credential) {
         try {
             var unused = ScramCredentialUtils.credentialFromString(credential);

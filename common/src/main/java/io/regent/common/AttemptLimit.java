@@ -17,7 +17,7 @@ public final class AttemptLimit {
         this.windowMs = windowMs;
     }
 
-    /** How long until the next attempt is allowed; 0 if it is now. */
+    /** Returns how long the next attempt has to wait, or 0 if an attempt is allowed now. */
     public long waitMs(long nowMs) {
         while (!attemptsMs.isEmpty() && nowMs - attemptsMs.peekFirst() >= windowMs) {
             attemptsMs.removeFirst();
@@ -25,7 +25,7 @@ public final class AttemptLimit {
         return attemptsMs.size() < max ? 0 : windowMs - (nowMs - attemptsMs.peekFirst());
     }
 
-    /** Whether an attempt is allowed now; counts it if so. */
+    /** Counts an attempt and returns true if the limit allows one now. */
     public boolean tryAcquire(long nowMs) {
         boolean allowed = waitMs(nowMs) == 0;
         if (allowed) {

@@ -3,10 +3,10 @@ package io.regent.common;
 /** Lets code that may run on an event loop's thread announce that it will wait for a disk. Any thread. */
 public final class Blocking {
 
-    /** A thread that others depend on, unless it is replaced. */
+    /** A thread that runs an event loop, and can hand that loop to another thread before it blocks. */
     public interface Replaceable {
 
-        /** Called by the thread itself. Does not block. */
+        /** Hands this thread's event loop to another thread. Only this thread may call it. Does not block. */
         void replace();
     }
 
@@ -14,7 +14,10 @@ public final class Blocking {
 
     private Blocking() {}
 
-    /** Has another thread take over the caller's event loop until its request is handled. Does nothing on other threads. */
+    /**
+     * Announces that the caller is about to block. If the caller runs an event loop, another thread takes over the loop
+     * until the current request is handled.
+     */
     public static void begins() {
         ANNOUNCED.set(true);
         if (Thread.currentThread() instanceof Replaceable thread) {

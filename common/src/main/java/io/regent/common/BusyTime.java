@@ -3,7 +3,7 @@ package io.regent.common;
 /** Adds up how long some threads have been busy. Work in progress counts too, so a stall shows while it lasts. Any thread. */
 public final class BusyTime {
     private int busyThreads;
-    /** The sum of the times at which work ended, minus that of the times at which it began. */
+    /** The sum of all end times minus the sum of all start times. */
     private long balanceNs;
 
     public synchronized void begin(long nowNs) {

@@ -13,11 +13,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The threads of one node, and a watch over those that it cannot work without. Thread-safe.
+ * Groups the threads of one node, and watches the threads that the node cannot work without. Thread-safe.
  *
- * <p>It is a thread group, which threads inherit from their creators: each part finds its own node's by {@link #current}, also with
- * several nodes in one JVM. The watch polls whether threads have ended, since ZooKeeper's, Netty's and Kafka's threads catch what ends
- * them, and no handler of uncaught exceptions is called. It allocates nothing, so that it works when the heap is full.
+ * <p>A thread inherits its group from its creator, so each component finds its own node's group through
+ * {@link #current}, even with several nodes in one JVM. The watch polls for threads that have ended, because the
+ * threads of ZooKeeper, Netty and Kafka catch fatal exceptions themselves and never reach an uncaught exception
+ * handler. The watch allocates nothing, so it also works when the heap is full.
  */
 public final class EssentialThreads extends ThreadGroup {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -25,14 +26,14 @@ public final class EssentialThreads extends ThreadGroup {
     /** Room for threads that start while the group is listed. */
     private static final int SPARE_THREADS = 64;
 
-    /** For parts that run outside a node, as in tests and tools. It watches nothing. */
+    /** A group that watches nothing, for components that run outside a node, as in tests and tools. */
     private static final EssentialThreads NONE = new EssentialThreads("no node");
 
     static {
         var unused = NONE.stopWatching();
     }
 
-    /** @param failure made in advance, since there may be no memory later */
+    /** @param failure the reason to report. It is allocated in advance, because the heap may be full later */
     private record Watched(Object subject, Optional<String> failure, BooleanSupplier ended, BooleanSupplier needed) {}
 
     private final Optional<String> outOfMemory = Optional.of("it has run out of memory");
@@ -44,14 +45,14 @@ public final class EssentialThreads extends ThreadGroup {
         super(name);
     }
 
-    /** Those of the node that the calling thread belongs to. */
+    /** Returns the group of the node that the calling thread belongs to. */
     public static EssentialThreads current() {
         return Thread.currentThread().getThreadGroup() instanceof EssentialThreads node ? node : NONE;
     }
 
     /**
-     * Runs the start of the node on a thread of this group, and waits for it. It passes an interrupt on, and throws what the start
-     * throws.
+     * Starts the node on a thread of this group, and waits until {@code start} returns. An interrupt of the caller is
+     * passed on to that thread, and an exception of {@code start} is rethrown.
      */
     public void runInside(Runnable start) {
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
@@ -84,12 +85,15 @@ public final class EssentialThreads extends ThreadGroup {
         }
     }
 
-    /** The node needs this thread until it shuts down. The thread need not have started yet. */
+    /** Watches a thread that the node needs until its shutdown. The thread need not have started yet. */
     public void watch(Thread thread) {
         watch(thread, () -> true);
     }
 
-    /** @param needed must be false before the thread ends on purpose; it must neither block nor allocate */
+    /**
+     * @param needed whether the node still needs the thread. It must return false before the thread ends on purpose,
+     *     and must neither block nor allocate
+     */
     public void watch(Thread thread, BooleanSupplier needed) {
         add(new Watched(
                 thread,
@@ -98,13 +102,16 @@ public final class EssentialThreads extends ThreadGroup {
                 needed));
     }
 
-    /** Watches a periodic task until it is cancelled. An executor silently stops repeating one that throws. */
+    /** Watches a periodic task until it is cancelled. An executor silently stops repeating a task that throws. */
     public void watchPeriodic(String name, Future<?> task) {
         add(new Watched(
                 task, Optional.of("its periodic task " + name + " has died"), task::isDone, () -> !task.isCancelled()));
     }
 
-    /** Watches the threads that a library has just started, by the beginning of their names. Those already watched stay as they are. */
+    /**
+     * Watches the threads with this name prefix, which a library has just started. Threads that are already watched are
+     * not affected.
+     */
     public void watchStarted(String namePrefix, BooleanSupplier needed) {
         Thread[] all = new Thread[activeCount() + SPARE_THREADS];
         Arrays.stream(all, 0, enumerate(all))
@@ -121,7 +128,7 @@ public final class EssentialThreads extends ThreadGroup {
         };
     }
 
-    /** The thread is about to end on purpose. */
+    /** Stops watching a thread that is about to end on purpose. */
     public synchronized void release(Thread thread) {
         watched.removeIf(each -> each.subject == thread);
     }
@@ -138,14 +145,18 @@ public final class EssentialThreads extends ThreadGroup {
     }
 
     /**
-     * For a thread that owns state and survives a failed task. If the task had no memory, it may have ended at any line, and an event
-     * is lost that does not come again: the node fails as if the thread had died. Call it before anything that allocates.
+     * Reports a failed task on a thread that owns state and keeps running. A task that ran out of memory may have
+     * stopped at any line and lost an event for good, so the node then fails as if the thread had died. Call this
+     * method before allocating anything.
      */
     public static void taskFailed(Throwable cause) {
         current().failIfOutOfMemory(cause);
     }
 
-    /** Pools replace their threads, and those of plug-ins are not essential. So only a lack of memory counts here. */
+    /**
+     * Fails the node only if it is out of memory. Other exceptions do not count here, because pools replace their
+     * threads and the threads of plug-ins are not essential.
+     */
     @Override
     public void uncaughtException(Thread thread, Throwable cause) {
         failIfOutOfMemory(cause);

@@ -4,7 +4,7 @@ import java.util.HexFormat;
 
 /** Makes text that a client chose safe for a log, where it could otherwise forge lines or fill the disk. */
 public final class LogText {
-    /** Twice the longest topic name. Group ids and principals may have 32 KB. */
+    /** The length at which text is truncated: twice the longest topic name. Group ids and principals may have 32 KB. */
     private static final int MAX_CHARS = 500;
 
     private LogText() {}

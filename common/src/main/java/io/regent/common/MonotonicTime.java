@@ -9,7 +9,10 @@ import org.apache.kafka.common.utils.Time;
  * clock. Its readings must not be stored, sent, or compared with those of another clock. Any thread may call it.
  */
 public final class MonotonicTime implements Time {
-    /** Keeps 0 further in the past than any timeout, even on a machine whose clock starts in 1970. */
+    /**
+     * The lowest first reading. It keeps time 0 further in the past than any timeout, even on a machine whose clock
+     * starts in 1970.
+     */
     private static final long MIN_START_MS = 1L << 40;
 
     private final Time source;
@@ -27,7 +30,7 @@ public final class MonotonicTime implements Time {
         return startMs + TimeUnit.NANOSECONDS.toMillis(source.nanoseconds() - startNanos);
     }
 
-    /** For comparisons with stored timestamps. */
+    /** Returns the wall-clock time, for comparisons with stored timestamps. */
     public long wallClockMs() {
         return source.milliseconds();
     }

@@ -12,7 +12,7 @@ public final class PrivateFiles {
 
     private PrivateFiles() {}
 
-    /** Replaces the file atomically. Others cannot read the text at any moment. */
+    /** Replaces the file atomically. Other users cannot read the text at any moment. */
     public static void write(Path file, String text) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".next");
         Files.deleteIfExists(next);
@@ -25,7 +25,7 @@ public final class PrivateFiles {
         return Files.createFile(file, permissions(file, "rw-------"));
     }
 
-    /** Leaves a directory that exists as it is. */
+    /** Creates a private directory. An existing directory keeps its permissions. */
     public static void createDirectory(Path directory) throws IOException {
         Files.createDirectories(directory.getParent());
         Files.createDirectories(directory, permissions(directory, "rwx------"));

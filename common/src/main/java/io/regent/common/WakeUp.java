@@ -10,19 +10,21 @@ import java.util.concurrent.TimeUnit;
 public final class WakeUp {
     private final Semaphore signals = new Semaphore(0);
 
-    /** Any thread: ends the current pause or the next one. */
+    /** Ends the current pause, or the next pause if none is in progress. Any thread. */
     public void signal() {
         signals.release();
     }
 
-    /** The pausing thread: pauses, unless a signal has come since the last pause or {@link #clear}. */
+    /**
+     * Pauses, unless a signal has arrived since the last pause or {@link #clear}. Only the pausing thread may call it.
+     */
     public void await(long pauseMs) throws InterruptedException {
         if (signals.tryAcquire(pauseMs, TimeUnit.MILLISECONDS)) {
             clear();
         }
     }
 
-    /** The pausing thread: drops the signals so far. */
+    /** Discards the signals received so far. Only the pausing thread may call it. */
     public void clear() {
         signals.drainPermits();
     }

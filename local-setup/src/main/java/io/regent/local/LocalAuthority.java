@@ -47,7 +47,7 @@ public final class LocalAuthority {
 
     /** @param startsInDays negative for a start in the past */
     public record Validity(int startsInDays, int days) {
-        /** Starts a day ago, so that a clock that is behind accepts it. */
+        /** A validity that starts a day ago, so that a machine whose clock is behind accepts the certificate. */
         public static final Validity TEN_YEARS = new Validity(-1, 3_650);
     }
 

@@ -37,7 +37,7 @@ public final class LocalSecurity {
     /** The super user for people and tools. */
     public static final String ADMIN = "admin";
 
-    /** The super user as which brokers log in, to each other and to ZooKeeper. */
+    /** The super user with which brokers log in to each other and to ZooKeeper. */
     public static final String BROKER = "broker";
 
     private static final String SECRETS_FILE = "secrets.properties";
@@ -63,7 +63,8 @@ public final class LocalSecurity {
     /**
      * Makes a certificate and passwords, which takes about two seconds.
      *
-     * @param users the users besides {@link #ADMIN} and {@link #BROKER}; their names need no escapes in paths or properties files
+     * @param users the users besides {@link #ADMIN} and {@link #BROKER}; their names must not need escaping in paths or
+     *     properties files
      * @param addresses the IP addresses of the nodes; the loopback addresses are always included
      */
     public static LocalSecurity create(Path directory, Collection<String> users, Collection<String> addresses)
@@ -77,14 +78,14 @@ public final class LocalSecurity {
         PrivateFiles.createDirectory(security.directory);
         security.writeCertificates(addresses);
         PrivateFiles.write(security.jaasFile(), security.jaasText());
-        // Written last: a directory without this file counts as not secured.
+        // Write the secrets last: a directory without this file counts as not secured.
         PrivateFiles.write(
                 directory.resolve(SECRETS_FILE),
                 secrets.entrySet().stream().map(secret -> secret + "\n").collect(Collectors.joining()));
         return security;
     }
 
-    /** Reads what {@link #create} has made; empty if the directory does not hold it. */
+    /** Reads the files that {@link #create} has written; empty if the directory has no secrets file. */
     public static Optional<LocalSecurity> open(Path directory) throws IOException {
         if (!existsIn(directory)) {
             return Optional.empty();
@@ -109,7 +110,10 @@ public final class LocalSecurity {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** All nodes share one certificate. The authority's key is deleted, so that trusting the authority trusts nothing else. */
+    /**
+     * All nodes share one certificate. The authority's key is deleted, so that nobody can issue further certificates
+     * that clients would trust.
+     */
     private void writeCertificates(Collection<String> addresses) throws IOException {
         Path scratch = Files.createTempDirectory(directory, "authority");
         try {
@@ -136,7 +140,10 @@ public final class LocalSecurity {
         return directory.resolve(NODE_FILE);
     }
 
-    /** The sections {@code Server} for ZooKeeper and {@code Client} for its clients, such as Apache Kafka's brokers. */
+    /**
+     * The JAAS file, with the sections {@code Server} for ZooKeeper and {@code Client} for its clients, such as Apache
+     * Kafka's brokers.
+     */
     public Path jaasFile() {
         return directory.resolve(JAAS_FILE);
     }
@@ -192,7 +199,7 @@ public final class LocalSecurity {
         return settings;
     }
 
-    /** The setting that a broker needs for each of its listeners. */
+    /** The JAAS setting that a broker needs for each of its listeners. */
     public Map<String, String> loginOn(String listener) {
         String prefix = "listener.name." + listener + "." + MECHANISM.mechanismName();
         return Map.of(prefix.toLowerCase(Locale.ROOT) + ".sasl.jaas.config", scramEntry(BROKER));

@@ -14,14 +14,16 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * Stores the users of a {@link LocalSecurity} in ZooKeeper. That must happen before the first broker starts, since brokers log in to
- * each other. It sends no change notifications. One thread.
+ * Stores the users of a {@link LocalSecurity} in ZooKeeper. That must happen before the first broker starts, since
+ * brokers log in to each other. No change notifications are sent. Used by one thread.
  */
 public final class LocalUsers implements AutoCloseable {
 
     private static final int TIMEOUT_MS = 30_000;
 
-    /** What an application needs for each type of resource. Each of these operations implies Describe. */
+    /**
+     * The operations that an application needs for each type of resource. Each of these operations implies Describe.
+     */
     private static final Map<String, List<String>> APPLICATION_OPERATIONS = Map.of(
             "Topic", List.of("Read", "Write", "Create", "DescribeConfigs"),
             "Group", List.of("Read"),
@@ -31,7 +33,7 @@ public final class LocalUsers implements AutoCloseable {
     private final String chroot;
     private final ZkSecurity zooKeeper;
 
-    /** @param connect as {@code zookeeper.connect}; its chroot need not exist */
+    /** @param connect a connect string, as in {@code zookeeper.connect}; its chroot need not exist */
     public LocalUsers(String connect, ZkSecurity zooKeeper) throws IOException {
         int slash = connect.indexOf('/');
         String servers = slash < 0 ? connect : connect.substring(0, slash);
@@ -87,7 +89,7 @@ public final class LocalUsers implements AutoCloseable {
         }
     }
 
-    /** Returns false if the znode exists. */
+    /** Creates a znode with the ACL of its path. Returns false if the znode already exists. */
     private boolean create(String full, byte[] data) throws IOException {
         String inChroot = full.length() > chroot.length() ? full.substring(chroot.length()) : "/";
         return call("create " + full, () -> {

@@ -11,9 +11,11 @@ import java.util.TreeSet;
 /**
  * What operators have declared about brokers. A mark outlasts restarts of the broker and of the controller. Immutable.
  *
- * @param maintenance brokers that lead only where no other member of the ISR can, each with the wall-clock time in milliseconds at which it was marked
+ * @param maintenance brokers that lead only where no other member of the ISR can, each with the wall-clock time in
+ *     milliseconds at which it was marked
  * @param drained brokers that get no new replicas
- * @param leftMaintenance those of the drained brokers that have left maintenance, so that leaving it again does not release them
+ * @param leftMaintenance the drained brokers that have left maintenance. They are recorded so that repeating the
+ *     command to leave maintenance does not end their drain
  */
 public record BrokerMarks(
         SortedMap<Integer, Long> maintenance, SortedSet<Integer> drained, SortedSet<Integer> leftMaintenance) {
@@ -45,7 +47,7 @@ public record BrokerMarks(
                 : replicas.filter(id -> !isInMaintenance(id)).union(replicas);
     }
 
-    /** A broker that is in maintenance already keeps its time. */
+    /** Marks these brokers as in maintenance. A broker that is already marked keeps its original timestamp. */
     public BrokerMarks withMaintenance(Set<Integer> brokerIds, long nowMs) {
         SortedMap<Integer, Long> next = new TreeMap<>(maintenance);
         brokerIds.forEach(id -> next.putIfAbsent(id, nowMs));

@@ -21,7 +21,10 @@ public final class ClusterDelta {
     private final PartitionSet partitions;
     private final SortedSet<PartitionGroup> claimGroups;
 
-    /** @param partitions by topic; an empty set if only something else of the topic was touched */
+    /**
+     * @param partitions the touched partitions by topic. A topic has an empty set if it was touched but none of its
+     *     partitions was
+     */
     ClusterDelta(
             ClusterImage before,
             ClusterImage after,

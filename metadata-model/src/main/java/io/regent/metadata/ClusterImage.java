@@ -54,7 +54,9 @@ public final class ClusterImage {
     final PMap<Integer, PSet<PartitionId>> offlineReplicas;
     final ReplicaKnowledge knowledge;
 
-    /** Created at first use, as each request to a broker needs it. */
+    /**
+     * The cached result of {@link #brokersInMetadata}, which every request to a broker needs. Computed at first use.
+     */
     private volatile SortedMap<Integer, BrokerRegistration> listedBrokers;
 
     ClusterImage(
@@ -116,7 +118,10 @@ public final class ClusterImage {
         return broker != null && broker.epoch() == brokerEpoch;
     }
 
-    /** Whether a failure detector holds this broker dead while its ZooKeeper session lasts. That may be a mistake. */
+    /**
+     * Whether a failure detector has declared this broker dead while its ZooKeeper session lasts. The detector may be
+     * wrong.
+     */
     public boolean isSuspected(int brokerId) {
         return suspected.containsKey(brokerId);
     }
@@ -131,12 +136,12 @@ public final class ClusterImage {
         return new TreeSet<>(suspected.keySet());
     }
 
-    /** The registration of a live broker, or of a suspected one that still has it. */
+    /** The registration of a live broker, or of a suspected broker whose registration has not been removed. */
     public Optional<BrokerRegistration> registration(int brokerId) {
         return broker(brokerId).or(() -> suspected.getOrDefault(brokerId, Optional.empty()));
     }
 
-    /** All that {@link #registration} returns, ascending by id. */
+    /** The registrations of all live and suspected brokers, ascending by id. */
     public List<BrokerRegistration> registrations() {
         return Stream.concat(
                         brokers.values().stream(), suspected.values().stream().flatMap(Optional::stream))
@@ -183,8 +188,8 @@ public final class ClusterImage {
     }
 
     /**
-     * The live brokers that respond to no witness, and that are not suspected because they may serve clients behind a cut. They would
-     * learn of no decision.
+     * The live brokers that no witness can reach, and that would therefore not learn of a decision. They are not
+     * suspected, because they may still serve clients behind a network partition.
      */
     public Set<Integer> unreachable() {
         return knowledge.unreachable();
@@ -250,7 +255,10 @@ public final class ClusterImage {
         return names;
     }
 
-    /** The topics of which this broker has a replica, or must still stop one, sorted by name. */
+    /**
+     * The topics in which this broker has a replica, including a removed replica that it has yet to stop. Sorted by
+     * name.
+     */
     public List<TopicImage> topicsOf(int brokerId) {
         return topicsByBroker.getOrDefault(brokerId, HashTreePSet.empty()).stream()
                 .sorted()
@@ -258,7 +266,7 @@ public final class ClusterImage {
                 .toList();
     }
 
-    /** Whether this broker has any replica, or must still stop one. */
+    /** Whether this broker has any replica, including a removed replica that it has yet to stop. */
     public boolean hostsAny(int brokerId) {
         return topicsByBroker.containsKey(brokerId);
     }
@@ -303,7 +311,7 @@ public final class ClusterImage {
         return ledger.reassignments().targets();
     }
 
-    /** The same, with the znode that it was read from. */
+    /** The {@link #requestedReassignments}, together with the identity and version of their znode. */
     public RequestedReassignments reassignmentZnode() {
         return ledger.reassignments();
     }
@@ -319,8 +327,8 @@ public final class ClusterImage {
     }
 
     /**
-     * The lowest producer id that may be allocated. It is above every block seen so far, also if the znode was removed or set
-     * to a lower block since.
+     * The lowest producer id that may be allocated. It is above every block seen so far, even if the znode was removed
+     * or set to a lower block since.
      */
     public long producerIdFloor() {
         return ledger.producerIdFloor();

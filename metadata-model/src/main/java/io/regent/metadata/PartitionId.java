@@ -1,6 +1,12 @@
 package io.regent.metadata;
 
-/** A topic's name and a partition number. Written {@code topic-3}, like Kafka's log directories. */
+/**
+ * A topic's name and a partition number. Written {@code topic-3}, like Kafka's log directories.
+ *
+ * <p>{@code equals} and {@code hashCode} are written out for speed only. The methods that the compiler generates for a
+ * record use method handles, which the JVM would link and specialize at their first use, during a takeover that looks
+ * up every partition.
+ */
 public record PartitionId(String topic, int partition) implements Comparable<PartitionId> {
 
     @Override

@@ -4,8 +4,8 @@ package io.regent.metadata;
  * A partition's leader and ISR: the content of its {@code state} znode.
  *
  * <p>{@code equals} and {@code hashCode} are written out, as in the other records of which a cluster has hundreds of
- * thousands. Those of the compiler use method handles, which the JVM would link and specialize at their first use, during a
- * takeover.
+ * thousands. The methods that the compiler generates use method handles, which the JVM would link and specialize at
+ * their first use, during a takeover.
  *
  * @param leader the leading broker's id, or {@link #NO_LEADER}
  * @param leaderEpoch rises with each election; never falls
@@ -56,7 +56,10 @@ public record PartitionState(
         return leader != NO_LEADER;
     }
 
-    /** The leader; without one the first member of the ISR, where Regent's controller puts the last leader. The state must exist. */
+    /**
+     * Returns the leader. Without a leader, returns the first member of the ISR, which is where Regent's controller
+     * puts the last leader. The state must exist.
+     */
     public int lastLeader() {
         return hasLeader() ? leader : isr.get(0);
     }

@@ -1,10 +1,11 @@
 package io.regent.metadata;
 
 /**
- * What a Regent broker says about itself when it registers. A broker that says this also refuses writes while it is suspected.
+ * What a Regent broker says about itself when it registers. A broker with this mark also refuses writes while it is
+ * suspected.
  *
- * @param previousEpoch its last broker epoch, if it has lost no records since: the process kept running, or stopped cleanly.
- *     Otherwise {@link #UNCLEAN}
+ * @param previousEpoch the broker's previous epoch, if the broker has lost no records since: the process kept running,
+ *     or stopped cleanly. Otherwise {@link #UNCLEAN}
  */
 public record RegistrationMark(long previousEpoch) {
 

@@ -21,16 +21,17 @@ public record Throttle(String value, Optional<String> replaced) {
     private static final String ALL_REPLICAS = "*";
 
     /**
-     * One key after a change.
+     * One throttle key after a change.
      *
-     * @param configured its value; empty if it is not set
-     * @param owned the controller's part of it
+     * @param configured the key's value; empty if the key is not set
+     * @param owned the part of that value that the controller has set
      */
     public record Change(Optional<String> configured, Optional<Throttle> owned) {}
 
     /**
-     * Takes the controller's part out of a key and puts the wanted one in. What other clients have set stays: their entries of a list, and
-     * their rate if it is lower. A higher rate is restored when none is wanted any more.
+     * Replaces the controller's part of a key's value with the wanted value. What other clients have set stays: their
+     * entries of a list, and their rate if it is lower. Their higher rate is restored when the controller no longer
+     * wants a throttle.
      *
      * @param byDefault the value for all brokers, which applies where a broker has none of its own
      */
@@ -64,13 +65,13 @@ public record Throttle(String value, Optional<String> replaced) {
         return new Change(Optional.of(value), Optional.of(new Throttle(value, foreign)));
     }
 
-    /** The rate that another client has set, also if the controller's has replaced it. */
+    /** The rate that another client has set, even if the controller has since replaced it with its own rate. */
     static Optional<String> foreignRate(Optional<String> configured, Optional<Throttle> owned) {
         boolean isOurs = owned.isPresent() && owned.map(Throttle::value).equals(configured);
         return isOurs ? owned.get().replaced() : configured;
     }
 
-    /** A rate that is no number limits nothing. */
+    /** Parses a rate. Text that is not a number means no limit. */
     static long rate(String text) {
         return Optional.ofNullable(Longs.tryParse(text.trim())).orElse(Long.MAX_VALUE);
     }

@@ -69,8 +69,9 @@ record BrokerChanges(ControllerSettings settings, Term term) {
     }
 
     /**
-     * A broker that registers is alive. But if several brokers have failed since the last observation, nobody knows which was alive
-     * last, so any of them may be the one that Kafka keeps in an ISR.
+     * Returns the brokers that are unconfirmed after this event. A broker that registers is confirmed. But if several
+     * brokers have failed since the last observation, nobody knows which was alive last, so any of them may be the one
+     * that Kafka keeps in an ISR.
      */
     private static Set<Integer> unconfirmed(ClusterImage now, Event.BrokersObserved event, Restarts restarts) {
         Set<Integer> unconfirmed = now.unconfirmed();
@@ -92,7 +93,10 @@ record BrokerChanges(ControllerSettings settings, Term term) {
         return unconfirmed;
     }
 
-    /** Brokers have lost log directories: each is sent a LeaderAndIsr of all its replicas, and its response names those that are gone. */
+    /**
+     * Handles failed log directories. Each affected broker is sent a LeaderAndIsr for all its replicas, and its
+     * response names the replicas that it has lost.
+     */
     Decision logDirsFailed(ClusterImage now, Event.LogDirEventsObserved event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         event.brokers().stream().filter(now::isLive).forEach(builder::queryReplicasOf);
@@ -100,7 +104,9 @@ record BrokerChanges(ControllerSettings settings, Term term) {
         return builder.build();
     }
 
-    /** A broker has deleted replicas: of topics that are deleted, or those that a reassignment removed. */
+    /**
+     * Handles a broker's confirmation that it has deleted replicas, either of deleted topics or after a reassignment.
+     */
     Decision onStopReplicaResponse(ClusterImage now, Event.StopReplicaResponseReceived event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         if (now.isLive(event.brokerId(), event.brokerEpoch())) {
@@ -112,8 +118,8 @@ record BrokerChanges(ControllerSettings settings, Term term) {
     }
 
     /**
-     * A broker reported which replicas it serves. The others (failed log directory, or refused) lose leadership and leave the ISR
-     * until the broker restarts or serves them.
+     * A broker reported which replicas it serves. Its other replicas (failed log directory, or refused) lose leadership
+     * and leave the ISR until the broker restarts or serves them.
      */
     Decision onLeaderAndIsrResponse(ClusterImage now, Event.LeaderAndIsrResponseReceived event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);

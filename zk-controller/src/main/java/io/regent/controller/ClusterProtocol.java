@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the level of the inter-broker protocol that the controller keeps to, so that it writes nothing that the brokers' own controller
- * would not, and upgrades topics and {@code /feature} when the level rises. Pure.
+ * Chooses the level of the inter-broker protocol that the controller keeps to, so that it writes nothing that the
+ * brokers' own controller would not, and upgrades topics and {@code /feature} when the level rises. Pure.
  *
- * <p>The level is the lowest that the live brokers report, or what ZooKeeper shows while that is unknown. It does not rise while a broker
- * with replicas is offline, since that may be the last old one of a rolling upgrade. It is never above the node's own level, and apart
- * from that never below 2.8 once the topics have ids.
+ * <p>The level is the lowest that the live brokers report, or what ZooKeeper shows while that is unknown. The level
+ * does not rise while a broker with replicas is offline, since that may be the last old broker in a rolling upgrade. It
+ * is never above the node's own level, and apart from that never below 2.8 once the topics have ids.
  */
 record ClusterProtocol(ControllerSettings settings, Term term) {
 
@@ -32,7 +32,9 @@ record ClusterProtocol(ControllerSettings settings, Term term) {
         return editor.image();
     }
 
-    /** For a new term: gives topics their ids and sets {@code /feature} up, as far as the level has them. */
+    /**
+     * Gives topics their ids and sets up {@code /feature} at the start of a term, if the protocol level supports them.
+     */
     static void settleLoaded(DecisionBuilder builder, ClusterImage loaded) {
         giveIds(builder, loaded, loaded.protocol());
         Features.setUp(builder, loaded.features(), loaded.protocol());
@@ -45,7 +47,10 @@ record ClusterProtocol(ControllerSettings settings, Term term) {
         return builder.build();
     }
 
-    /** A registration shows a version below 2.7 before the broker can report it. */
+    /**
+     * Lowers the level at once if a new registration shows a version below 2.7, without waiting for that broker's
+     * report.
+     */
     void brokersArrived(DecisionBuilder builder, ClusterImage now, Collection<BrokerRegistration> arrived) {
         if (arrived.stream().anyMatch(BrokerRegistration::hasProtocolBefore27)) {
             change(builder, now, ProtocolLevel.V2_4);
@@ -71,7 +76,10 @@ record ClusterProtocol(ControllerSettings settings, Term term) {
         return (keepsIds ? ProtocolLevel.V2_8 : level).atMost(settings.protocol());
     }
 
-    /** A few ids prove nothing: during a rolling upgrade, the upgraded brokers give ids to the topics that they create. */
+    /**
+     * Whether all topics have ids. A few ids prove nothing: during a rolling upgrade, the upgraded brokers give ids to
+     * the topics that they create.
+     */
     private static boolean haveIds(ClusterImage image) {
         return image.topics().stream().anyMatch(topic -> topic.id().isPresent())
                 && image.topics().stream()
@@ -79,7 +87,10 @@ record ClusterProtocol(ControllerSettings settings, Term term) {
                                 topic.id().isPresent() || topic.isUnreadable() || image.isBeingDeleted(topic.name()));
     }
 
-    /** The level that the registrations and {@code /feature} show. A new cluster has no way back to keep open. */
+    /**
+     * The level that the registrations and {@code /feature} show. A new cluster gets the newest level, since it has no
+     * older version to return to.
+     */
     private static ProtocolLevel shownBy(ClusterImage image) {
         Collection<BrokerRegistration> live = image.brokers().values();
         if (live.stream().anyMatch(BrokerRegistration::hasProtocolBefore27)) {
@@ -92,7 +103,8 @@ record ClusterProtocol(ControllerSettings settings, Term term) {
         }
         Optional<FinalizedFeatures> enabled = image.features().content().filter(FinalizedFeatures::enabled);
         if (enabled.filter(features -> !features.active().isEmpty()).isPresent()) {
-            // All brokers are Regent's, and the znode has its first format at every level.
+            // A feature is active, so all brokers are Regent's. The znode then has its first format whatever the level
+            // is.
             return ProtocolLevel.NEWEST;
         }
         return enabled.map(features ->
@@ -115,7 +127,10 @@ record ClusterProtocol(ControllerSettings settings, Term term) {
         return lacking;
     }
 
-    /** Brokers learn an id from LeaderAndIsr and UpdateMetadata, also with the leader epoch that they have. */
+    /**
+     * Sends the new topic ids in LeaderAndIsr and UpdateMetadata. Brokers accept an id even if the leader epoch has not
+     * changed.
+     */
     private static void announceIds(DecisionBuilder builder, ClusterImage now, List<TopicImage> topics) {
         for (TopicImage topic : topics) {
             for (int number = 0; number < topic.partitionCount(); number++) {

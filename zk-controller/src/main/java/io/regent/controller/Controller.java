@@ -40,12 +40,15 @@ public final class Controller {
     private final Maintenance maintenance;
     private final PlanExecutor plans;
 
-    /** @param term under whose controller epoch it decides */
+    /** @param term the term whose controller epoch the decisions carry */
     public Controller(ControllerSettings settings, Term term) {
         this(settings, term, OptionalInt.empty());
     }
 
-    /** @param unregistered the active controller if it is a controller-only node: it gets metadata like one, since it serves clients */
+    /**
+     * @param unregistered the id of the active controller if it is a controller-only node. Such a node gets metadata
+     *     like a broker, since it serves clients
+     */
     public Controller(ControllerSettings settings, Term term, OptionalInt unregistered) {
         this.term = term;
         this.unregistered = unregistered;
@@ -70,7 +73,7 @@ public final class Controller {
         this.plans = new PlanExecutor(settings, term);
     }
 
-    /** The term under whose controller epoch it decides. */
+    /** The term whose controller epoch the decisions carry. */
     public Term term() {
         return term;
     }
@@ -116,12 +119,15 @@ public final class Controller {
         };
     }
 
-    /** What must be written and announced for a decision, in order; each is made when it is taken. */
+    /** Returns the commits of a decision, in order. Each commit is computed only when the iterator reaches it. */
     public Iterator<Commit> commits(Decision decision) {
         return new Commits(decision, unregistered);
     }
 
-    /** Names the new controller and these live brokers, which can be sent before anything else of the cluster is read. */
+    /**
+     * Returns the announcement of the new controller and these live brokers. It can be sent before the rest of the
+     * cluster is read.
+     */
     public Announcements controllerAnnouncement(Collection<BrokerRegistration> live) {
         return BrokerNotifications.controllerAnnouncement(live, unregistered);
     }

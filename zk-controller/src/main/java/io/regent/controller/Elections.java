@@ -23,7 +23,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
-/** Elections on request, and those that bring leaders back to preferred replicas from time to time. Pure. */
+/**
+ * Decides the leader elections that clients request, and the periodic return of leadership to preferred replicas. Pure.
+ */
 record Elections(ControllerSettings settings, Term term) {
 
     /** The most leaders that maintenance or a plan moves in one step. Each partition refuses writes until its whole portion has new roles. */
@@ -148,7 +150,10 @@ record Elections(ControllerSettings settings, Term term) {
                 && !now.marks().isInMaintenance(id);
     }
 
-    /** How many partitions a broker is preferred for, and which of them others lead. */
+    /**
+     * How many partitions have a given broker as their preferred leader, and which of those partitions other brokers
+     * lead.
+     */
     private static final class Preference {
         private final PartitionSet.Builder ledElsewhere = PartitionSet.builder();
         private long preferredCount;

@@ -29,16 +29,18 @@ import java.util.stream.Collectors;
 /**
  * Enables and disables features. Pure.
  *
- * <p>A feature lets coordinators write records to {@code __consumer_offsets} that other brokers cannot read. It has three states, which
- * are stored in {@code /feature}, so a new controller continues where the last one stopped:
+ * <p>A feature lets coordinators write records to {@code __consumer_offsets} that other brokers cannot read. A feature
+ * has three states, which are stored in {@code /feature}, so a new controller continues where the last one stopped:
  *
  * <ul>
- *   <li>Disabled. It can be enabled if all registered nodes support it, and all brokers with a replica of that topic are registered.
+ *   <li>Disabled. It can be enabled if all registered nodes support it, and all brokers with a replica of that topic
+ *       are registered.
  *   <li>Enabled. Disabling can begin unless one of its groups is known to have members.
- *   <li>Being disabled. Each broker admits no more members, converts the groups that it coordinates, and reports that. If one reports a
- *       group with members, or a client enables the feature, it is enabled again. It is disabled when every broker has reported, and
- *       every partition was reported by its leader in the current leader epoch. An older epoch proves nothing, since another leader may
- *       have admitted a member meanwhile, or lost the conversion.
+ *   <li>Being disabled. Each broker admits no more members, converts the groups that it coordinates, and reports that.
+ *       If a broker reports a group with members, or a client cancels the disabling, the feature is enabled again. The
+ *       feature is disabled when every broker has reported, and every partition was reported by its leader in the
+ *       current leader epoch. An older epoch proves nothing, since another leader may have admitted a member meanwhile,
+ *       or lost the conversion.
  * </ul>
  */
 record FeatureUpdates(Term term) {

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * AlterPartition (KIP-497): leaders request another ISR. The checks, their order and their codes are those of Kafka's
- * ZooKeeper-mode controller, and then those that it lacks and KRaft has. An ISR that
- * holds all of a reassignment's target ends it in the same step. Pure.
+ * AlterPartition (KIP-497): leaders request another ISR. The checks, their order and their codes follow Kafka's
+ * ZooKeeper-mode controller. The checks that only KRaft makes come last. If the new ISR holds all target replicas of a
+ * reassignment, the reassignment ends in the same step. Pure.
  */
 record IsrChangeRequests(ControllerSettings settings, Term term) {
 
@@ -86,8 +86,8 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
     }
 
     /**
-     * Leaders wrote states themselves. Those that are newer than the image's are taken over and sent to all brokers. A
-     * reassignment that they complete ends.
+     * Handles states that leaders have written themselves. A state that is newer than the image's is adopted and sent
+     * to all brokers, and may complete a reassignment.
      */
     Decision observed(ClusterImage now, Event.IsrChangesObserved event) {
         ImageEditor editor = now.edit();
@@ -113,8 +113,10 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
         return builder.build();
     }
 
-    /** After UNKNOWN_TOPIC_ID a leader sends no more requests in its leader epoch. The id may be that of a topic whose znode is
-     * invalid, and repaired later. */
+    /**
+     * Chooses the error for an unknown topic id. After UNKNOWN_TOPIC_ID a leader sends no more requests in its leader
+     * epoch, so that error is avoided while the id may belong to an unreadable topic znode that is repaired later.
+     */
     private static Outcome unknownTopic(ClusterImage now) {
         boolean mayBeUnreadable = now.topics().stream().anyMatch(TopicImage::isUnreadable);
         return mayBeUnreadable
@@ -160,18 +162,19 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
                     change, state.leader() == brokerId ? unblockLeader(builder, request, partition, outcome) : outcome);
         }
         builder.changeIsr(partition, change.isr(), change.recovery());
-        // With a new member the ISR may do without a suspected one.
+        // With its new member, the ISR may be large enough to drop a suspected member.
         decider.decide(partition);
         return new ControllerResponse.AlteredPartition(
                 change.topic(), change.partition(), Outcome.OK, builder.state(partition));
     }
 
     /**
-     * Raises the leader epoch where the leader would not recover from the refusal by itself, and returns what to respond.
+     * Raises the leader epoch where the leader would not recover from the refusal by itself, and returns what to
+     * respond.
      *
-     * <p>A leader with a stale partition epoch would have every later change of the ISR refused, too (KAFKA-2729). Kafka 2.7 to 3.0
-     * keep any refused change pending until the next leader epoch: the high watermark waits for the refused replica, and no other
-     * change is requested. They know no error for an ineligible replica.
+     * <p>A leader with a stale partition epoch would have every later change of the ISR refused, too (KAFKA-2729).
+     * Kafka 2.7 to 3.0 keep any refused change pending until the next leader epoch: the high watermark waits for the
+     * refused replica, and no other change is requested. Those versions know no error for an ineligible replica.
      */
     private static Outcome unblockLeader(
             DecisionBuilder builder,
@@ -224,7 +227,10 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
         return Outcome.OK;
     }
 
-    /** Whether this is the current state, so that a request that is repeated after a lost response succeeds again. */
+    /**
+     * Whether the requested state is already the current state. A request that is repeated after a lost response then
+     * succeeds again.
+     */
     private static boolean isThereAlready(PartitionState state, int brokerId, PartitionChange change) {
         return state.leader() == brokerId && state.isr().equals(change.isr()) && state.recovery() == change.recovery();
     }

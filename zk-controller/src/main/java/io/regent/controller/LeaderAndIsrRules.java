@@ -33,7 +33,10 @@ final class LeaderAndIsrRules {
     /** The members of the ISR that are still replicas. */
     private final Replicas members;
 
-    /** @param image has the step's brokers and the topic's settings; the partition is read from the builder */
+    /**
+     * @param image provides the brokers of this step and the topic's settings. The partition itself is read from the
+     *     builder
+     */
     LeaderAndIsrRules(DecisionBuilder builder, ClusterImage image, Restarts restarts, PartitionId partition) {
         this.builder = builder;
         this.image = image;
@@ -79,7 +82,10 @@ final class LeaderAndIsrRules {
                 replicas, state.leader(), state.isr(), claims, MinIsr.ofTopic(partition.topic(), image));
     }
 
-    /** Other partitions reuse the result, so whatever this reads of the partition or its topic must be in {@link #input}. */
+    /**
+     * Other partitions reuse the result, so whatever this method reads of the partition or its topic must be in
+     * {@link #input}.
+     */
     private Outcome decide() {
         boolean mayStay = members.contains(state.leader()) && !claims.doubtful().contains(state.leader());
         if (mayStay && isOnline(state.leader())) {
@@ -143,7 +149,10 @@ final class LeaderAndIsrRules {
                 && kafkaIsr.stream().noneMatch(this::isOnline);
     }
 
-    /** False if the leader's minimum is not known, or if the leader may not learn of the ISR. */
+    /**
+     * Whether the leader would accept {@code acks=all} with this ISR. False if its {@code min.insync.replicas} is
+     * unknown, or if it might not learn of the ISR.
+     */
     private boolean acceptsWritesWith(int leader, Replicas isr) {
         int size = isr.contains(leader) ? isr.size() : isr.size() + 1;
         OptionalInt minIsr =
@@ -157,7 +166,8 @@ final class LeaderAndIsrRules {
     /** The last leader stays in the ISR, as its first member: it may have acknowledged records that no other replica has. */
     private Outcome removeLeader() {
         if (members.isEmpty()) {
-            // Another client has written an ISR without a replica. It stays until an unclean election replaces it.
+            // Another client has written an ISR that contains none of the replicas. That ISR stays until an unclean
+            // election replaces it.
             return new Outcome(PartitionState.NO_LEADER, state.isr(), Replicas.NONE, Reason.NO_ELIGIBLE_REPLICA);
         }
         Replicas kafkaIsr = nextKafkaIsr(claims.kafkaIsr(state));

@@ -15,7 +15,7 @@ final class LeaderElection {
 
     private LeaderElection() {}
 
-    /** The first leader of a partition: the first replica that may lead; all that may lead are in sync. */
+    /** Elects the first eligible replica as the leader of a new partition. All eligible replicas form the ISR. */
     static Optional<Result> first(Replicas replicas, IntPredicate eligible) {
         Replicas isr = replicas.filter(eligible);
         return isr.isEmpty()
@@ -23,7 +23,7 @@ final class LeaderElection {
                 : Optional.of(new Result(isr.get(0), isr, LeaderRecovery.RECOVERED, Reason.NEW_PARTITION));
     }
 
-    /** The preferred replica, when it may lead and is in sync; the ISR stays. */
+    /** Elects the preferred replica if it is eligible and in sync. The ISR does not change. */
     static Optional<Result> preferred(Replicas replicas, PartitionState state, IntPredicate eligible) {
         int preferred = replicas.get(0);
         return eligible.test(preferred) && state.isr().contains(preferred)
@@ -31,13 +31,13 @@ final class LeaderElection {
                 : Optional.empty();
     }
 
-    /** Another member of the ISR in the place of a leader in maintenance; the ISR stays. */
+    /** Replaces a leader in maintenance with another member of the ISR. The ISR does not change. */
     static Optional<Result> handover(Replicas replicas, PartitionState state, IntPredicate eligible) {
         return firstOf(replicas, eligible.and(state.isr()::contains))
                 .map(leader -> new Result(leader, state.isr(), state.recovery(), Reason.MAINTENANCE));
     }
 
-    /** Another member of the ISR in the place of a leader that shuts down, and that leaves the ISR. */
+    /** Replaces a leader that is shutting down with another member of the ISR. The old leader leaves the ISR. */
     static Optional<Result> controlledShutdown(Replicas replicas, PartitionState state, IntPredicate trusted) {
         Replicas isr = state.isr().without(state.leader());
         return firstOf(replicas, trusted.and(isr::contains))

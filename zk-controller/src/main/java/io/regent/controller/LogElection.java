@@ -11,19 +11,20 @@ import io.regent.metadata.Replicas;
 import java.util.Optional;
 
 /**
- * Elects the leader of a partition whose ISR has no live member that is known to be complete. Pure; one object advances one partition by one
- * step.
+ * Elects the leader of a partition whose ISR has no live member that is known to be complete. Pure; one object advances
+ * one partition by one step.
  *
  * <p>The election passes these stages, and returns to an earlier one when a broker fails:
  *
  * <ol>
  *   <li>It waits while a suspected replica is one that Kafka would elect. That replica may be alive.
- *   <li>It waits until a member of the ISR is back, which had every acknowledged record, and a member of the ISR that Kafka would have. Where
- *       unclean elections are allowed, any live replica will do.
- *   <li>It waits for the other replicas, which may have what a crash has taken from those members. Only this wait ends by a timer, since
- *       Kafka would have elected by now.
- *   <li>The first live member leads, unless {@link LogContest} shows that another log contains all of its log and more. If a missing
- *       right hides that, and Kafka may elect another replica, that one leads if it is a member. Otherwise the election waits.
+ *   <li>It waits until a member of the ISR is back, which had every acknowledged record, and a member of the ISR that
+ *       Kafka would have. Where unclean elections are allowed, any live replica will do.
+ *   <li>It waits for the other replicas, which may have what a crash has taken from those members. Only this wait ends
+ *       by a timer, since Kafka would have elected by now.
+ *   <li>The first live member leads, unless {@link LogContest} shows that another log contains all of its log and more.
+ *       A missing right may prevent the comparison. If Kafka might then elect another replica, that replica leads if it
+ *       is in the ISR, and otherwise the election waits.
  * </ol>
  *
  * <p>An operator's request for an unclean election skips all waits.
@@ -45,7 +46,9 @@ final class LogElection {
     /** The live members of the ISR that Kafka would have. */
     private final Replicas kafkaMembers;
 
-    /** @param image has the step's live brokers; the partition, which has no leader, is read from the builder */
+    /**
+     * @param image provides the live brokers of this step. The partition, which has no leader, is read from the builder
+     */
     LogElection(DecisionBuilder builder, ClusterImage image, ControllerSettings settings, PartitionId partition) {
         this.builder = builder;
         this.image = image;
@@ -78,7 +81,8 @@ final class LogElection {
         Replicas overdue = winner.map(best -> overdue(contest, best)).orElse(Replicas.NONE);
 
         if (!absent.isEmpty() && !ordered && !builder.edit().ticks().hasExpired(begun.sinceTick())) {
-            // A winner from outside the ISR may have diverged. As a member it would keep a complete log out.
+            // Extend the ISR only for a winner that is already in it. Another winner may have diverged, and as a member
+            // it would keep a replica with a complete log from being elected.
             winner.filter(incumbents::contains)
                     .ifPresent(best -> addToIsr(live.filter(id -> contest.haveSameLog(id, best))));
             builder.continueComparison(partition, contest.comparison());
@@ -114,7 +118,10 @@ final class LogElection {
         return favourites.isEmpty() ? Replicas.of(others.get(0)) : favourites;
     }
 
-    /** The brokers of which one has to respond first, since the timer would otherwise elect a replica that Kafka would not. */
+    /**
+     * Returns brokers of which at least one must respond before the election. Otherwise the timeout would elect a
+     * replica that Kafka would not elect.
+     */
     private Replicas overdue(LogContest contest, int winner) {
         if (members.isEmpty() || kafkaIsr.contains(winner)) {
             return Replicas.NONE;
@@ -134,7 +141,10 @@ final class LogElection {
         return members.contains(winner) && rivals.stream().anyMatch(rival -> contest.mayHaveMore(rival, winner));
     }
 
-    /** Without the right to compare logs, a member of both ISRs is what Kafka would elect, and has had every acknowledged record. */
+    /**
+     * Returns the winner, unless a missing right hides whether a member of both Regent's and Kafka's ISR has more
+     * records. That member is then preferred: Kafka would elect it, and it has had every acknowledged record.
+     */
     private int orKafkasChoice(LogContest contest, int winner) {
         if (kafkaIsr.contains(winner) || !members.contains(winner)) {
             return winner;
@@ -147,9 +157,10 @@ final class LogElection {
 
     /** What the first two stages wait for; empty if they are passed. */
     private Optional<String> conditionWithoutTimer() {
-        // A live member outside Regent's ISR is one that Kafka would have elected already.
+        // Do not wait if Kafka's ISR has a live member outside Regent's ISR: Kafka would have elected that member
+        // already.
         Replicas suspects = state.isr().containsAll(kafkaMembers) ? kafkaIsr.filter(image::isSuspected) : Replicas.NONE;
-        // One that has crashed is no better than the live ones.
+        // A suspected replica that has crashed is no better than the live members, so it is not waited for.
         suspects = kafkaMembers.isEmpty()
                 ? suspects
                 : suspects.without(builder.claims(partition).doubtful());
@@ -170,7 +181,10 @@ final class LogElection {
                         + " brokers " + live + " lack");
     }
 
-    /** Under Kafka these replicas would be in sync by now, and could lead if the present members failed again during the wait. */
+    /**
+     * Adds replicas with a complete log to the ISR. Under Kafka they would be in sync by now, and could lead if the
+     * present members failed again during the wait.
+     */
     private void addToIsr(Replicas complete) {
         if (!state.isr().containsAll(complete) || !kafkaIsr.containsAll(complete)) {
             Replicas doubtful = builder.claims(partition).doubtful().union(complete);

@@ -21,7 +21,7 @@ record Maintenance(Term term) {
                 .image());
     }
 
-    /** Hands over one portion of the partitions that marked brokers lead and another member of the ISR could. */
+    /** Hands one portion of the partitions that brokers in maintenance lead to other members of their ISRs. */
     Decision handOver(ClusterImage now) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         now.marks().maintenance().keySet().stream()

@@ -9,14 +9,15 @@ import io.regent.metadata.Replicas;
 import java.util.Optional;
 
 /**
- * Ends a running move of a cancelled plan. The move is reverted, unless the partition needs one of its new copies. Such a move continues if
- * it can end. If it is stuck, the copy is kept and the plan does not wait for it. Used by one thread, for one step.
+ * Ends a running move of a cancelled plan. The move is reverted, unless the partition needs one of its new copies. Such
+ * a move continues if it can end. If the move is stuck, the copy is kept and the plan does not wait for the move. Used
+ * by one thread, for one step.
  */
 record MoveCancellation(ClusterImage now, PlanHead head, Reassigner reassigner) {
 
     sealed interface Result {}
 
-    /** @param note a sentence, if the partition does not have its old replicas again */
+    /** @param note an explanation for the operator, if the partition has not returned to its old replicas */
     record Ended(Optional<String> note) implements Result {}
 
     record Continues(Optional<String> obstacle) implements Result {}
@@ -35,7 +36,7 @@ record MoveCancellation(ClusterImage now, PlanHead head, Reassigner reassigner) 
         return mayWait ? new Continues(refusal) : keepCopies(partition);
     }
 
-    /** Returns the reason if that is refused. */
+    /** Cancels the partition's reassignment. Returns the reason if the cancellation is refused. */
     private Optional<String> revert(PartitionId partition) {
         Outcome outcome = reassigner.alter(partition, Optional.empty());
         return outcome.isOk() ? Optional.empty() : Optional.of(outcome.message());
@@ -53,7 +54,10 @@ record MoveCancellation(ClusterImage now, PlanHead head, Reassigner reassigner) 
                 .map(reason -> "cancelling " + reason + " (cancel --force overrides this)");
     }
 
-    /** A reassignment to replicas that are in sync ends at once. With too few of them, only a new plan can choose the others. */
+    /**
+     * Reassigns the partition to replicas that are in sync, which completes at once. If too few are in sync, the
+     * reassignment is left running, because only a new plan can choose further replicas.
+     */
     private Result keepCopies(PartitionId partition) {
         Assignment assignment = now.assignment(partition);
         Replicas inSync = assignment

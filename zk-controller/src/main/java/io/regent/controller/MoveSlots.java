@@ -27,10 +27,16 @@ final class MoveSlots {
      */
     static final int MAX_THROTTLED_TOPICS = 4;
 
-    /** A smaller partition is copied by one fetch, with the default of {@code replica.fetch.max.bytes}. */
+    /**
+     * The size above which a move is large. A smaller partition is copied by one fetch, with the default of
+     * {@code replica.fetch.max.bytes}.
+     */
     private static final long LARGE_BYTES = 1 << 20;
 
-    /** So many large copies use a broker's rate: one continues while the other is replaced. */
+    /**
+     * The number of large copies that use a broker's full rate: one copy continues while the other is replaced by the
+     * next.
+     */
     private static final int LARGE_COPIES_FOR_RATE = 2;
 
     private final ClusterImage now;
@@ -88,7 +94,11 @@ final class MoveSlots {
         return hasTurn(move) ? overload(move).or(() -> fullDisk(move)) : Optional.of(WAITS_FOR_TURN);
     }
 
-    /** A move that replaces a sick replica makes the cluster safer, and a broker that is being emptied says nothing about the others. */
+    /**
+     * Why the move is held back while ISRs shrink. A move that replaces a lagging replica is not held back, since it
+     * makes the cluster safer. Lag on a broker that is being emptied is ignored, since it says nothing about the other
+     * brokers.
+     */
     private Optional<String> overload(Move move) {
         Replicas isr = now.state(move.partition()).isr();
         if (readings.lagging().isEmpty()
@@ -121,7 +131,10 @@ final class MoveSlots {
         take(move);
     }
 
-    /** A replica that is in sync, offline or without a leader copies nothing, so a move that is stuck does not block others. */
+    /**
+     * Takes the slots for the move's copies. A replica that is in sync, offline or without a leader copies nothing, so
+     * a move that is stuck does not block others.
+     */
     void take(Move move) {
         active++;
         PartitionState state = now.state(move.partition());

@@ -11,29 +11,81 @@ import io.regent.metadata.TopicImage;
 import java.util.Optional;
 import java.util.Set;
 
-/** Where one move of a plan stands, by the image alone. The executor acts on it, and commands show it. Pure. */
+/**
+ * The state of one move of a plan. The executor acts on it, and commands show it. Pure.
+ *
+ * <p>The state is not stored. It is derived from the image each time, so a new term finds the same state, and changes
+ * by other clients are noticed. The first rule that applies decides:
+ *
+ * <ol>
+ *   <li>{@link Blocked} if the znode of the topic or of the partition's state cannot be parsed.
+ *   <li>{@link Skipped} if the partition does not exist, or its topic is being deleted or was created again.
+ *   <li>If the partition already has the move's target: {@link Running} until the reassignment has completed and the
+ *       removed replicas have stopped, and then {@link Done}.
+ *   <li>Skipped if the partition is being reassigned to another target, or has neither the old nor the planned
+ *       replicas. The exception is a {@linkplain #isStuck stuck} reassignment from the same old replicas, to which the
+ *       move may give a new target.
+ *   <li>Skipped if the move would violate {@code min.insync.replicas}, unless the plan accepts that risk.
+ *   <li>{@link Ready} if the move only changes the order of the replicas.
+ *   <li>Blocked while there is an obstacle that may go away: for example, a target broker is dead, drained or in
+ *       maintenance, or the partition has no leader.
+ *   <li>Ready otherwise.
+ * </ol>
+ *
+ * <p>The plan's progress stores how far the executor has taken each move. {@link PlanStep} makes these transitions:
+ *
+ * <pre>
+ * Pending to
+ *   Prepared  when the move is Ready, copies data, and MoveSlots admits it; its throttle is set
+ *   Started   when it is Ready and copies nothing, or is found Running
+ *   Settled   when it is Done or Skipped
+ *
+ * Prepared to
+ *   Started   in a later step, if it is still Ready and admitted, or is found Running
+ *   Pending   when it is Blocked or no longer admitted, or the plan is paused or cancelled
+ *   Settled   when it is Done or Skipped
+ *
+ * Started to
+ *   Settled   when it is Done or Skipped, or another client cancels or redirects it
+ *   Pending   when the plan is cancelled and MoveCancellation ends the move
+ * </pre>
+ *
+ * <p>A waiting move counts as prepared while its partition has an earlier reassignment that may still copy, so that the
+ * copy stays throttled. For the same reason, a prepared or started move keeps its stage while its znode cannot be
+ * parsed.
+ *
+ * <p>These invariants hold:
+ *
+ * <ul>
+ *   <li>A settled move stays settled, whatever happens to its partition later.
+ *   <li>If the plan has a rate, a copy begins only after an earlier step of the same term has set its throttle.
+ *   <li>No move begins while the plan is paused or cancelled. A pause does not stop the moves that have started.
+ *   <li>The progress is written after the reassignments and throttles that it reports, so it may lag behind them but is
+ *       never ahead.
+ * </ul>
+ */
 public sealed interface MoveState {
 
     /** The partition has its planned replicas. */
     record Done() implements MoveState {}
 
-    /** The move is never made. */
+    /** The plan will not make this move. */
     record Skipped(String reason) implements MoveState {}
 
-    /** @param obstacle why it cannot end */
+    /** @param obstacle why the reassignment cannot complete at present */
     record Running(Optional<String> obstacle) implements MoveState {}
 
-    /** It cannot begin now, but may later. */
+    /** The move cannot begin now, but may begin later. */
     record Blocked(String reason) implements MoveState {}
 
-    /** It may begin. */
+    /** The move may begin. */
     record Ready() implements MoveState {}
 
     static MoveState of(Move move, ClusterImage image) {
         return of(move, image, Set.of());
     }
 
-    /** A move from the origin of a {@linkplain #isStuck stuck} reassignment gives it a new target. The copies in that target are kept. */
+    /** Derives the state of the move from the image, given the risks that the operator has accepted. */
     static MoveState of(Move move, ClusterImage image, Set<Risk> accepted) {
         PartitionId partition = move.partition();
         Optional<TopicImage> topic = image.topic(partition.topic());
@@ -67,7 +119,10 @@ public sealed interface MoveState {
         return unsafe.<MoveState>map(Skipped::new).orElseGet(() -> beforeStart(move, assignment, image));
     }
 
-    /** Whether the move could give a reassignment a new target, except that the reassignment is copying and not stuck. */
+    /**
+     * Whether the move is skipped only because the partition's current reassignment is still copying. If that
+     * reassignment were stuck, the move would give it a new target.
+     */
     static boolean meetsRunningCopy(Move move, ClusterImage image) {
         Assignment assignment = image.assignment(move.partition());
         return !assignment.adding().isEmpty()
@@ -154,8 +209,9 @@ public sealed interface MoveState {
     }
 
     /**
-     * A reassignment ends only when all of its target is in sync. A failed directory counts only for a present replica. A move back into
-     * one begins and gets stuck, as in Kafka, because only then do commands and healing see the offline replica and replace it.
+     * Why the target replicas cannot all get in sync, which a reassignment needs to complete. A failed log directory
+     * counts only for a current replica. A move back into a failed directory begins and gets stuck, as in Kafka,
+     * because only then do commands and healing see the offline replica and replace it.
      */
     private static Optional<String> obstacle(Move move, ClusterImage image) {
         for (int i = 0; i < move.to().size(); i++) {

@@ -83,7 +83,10 @@ final class PartitionStateDecider {
                                 .isEmpty());
     }
 
-    /** Whether all of the ISR are replicas, and online; computed once for each of the few different lists. */
+    /**
+     * Whether all members of the ISR are replicas and are online. A positive result is cached, since a cluster has few
+     * distinct ISRs.
+     */
     private boolean isOnline(Replicas isr, Replicas replicas) {
         if (replicas.equals(onlineIsrs.get(isr))) {
             return true;
@@ -98,7 +101,7 @@ final class PartitionStateDecider {
         return online;
     }
 
-    /** Ends a partition's reassignment if all of its target is in sync; else leaves it as it is. */
+    /** Completes a partition's reassignment if all target replicas are in sync. */
     void progress(PartitionId partition) {
         Assignment assignment = builder.assignment(partition);
         if (assignment.isReassigning() && isComplete(partition, assignment)) {
@@ -134,7 +137,10 @@ final class PartitionStateDecider {
         decideLeaderAndIsr(partition);
     }
 
-    /** With its former order, the next term would take a reassignment that has ended for a running one: see {@link Reassigner#resume}. */
+    /**
+     * Forgets the former replica order of a completed reassignment. Otherwise the next term would treat the
+     * reassignment as still running: see {@link Reassigner#resume}.
+     */
     private void dropFormerOrder(PartitionId partition) {
         Operations operations = builder.edit().operations();
         if (operations.formerOrders().containsKey(partition)) {
@@ -144,7 +150,10 @@ final class PartitionStateDecider {
         }
     }
 
-    /** The replicas that must be stopped when only these remain: a registered broker may continue to lead in an old epoch. */
+    /**
+     * The replicas that must be stopped when only {@code left} remain. Until it is stopped, a registered broker may
+     * continue to lead in an old epoch.
+     */
     private Replicas stopping(PartitionId partition, Replicas left) {
         Assignment before = builder.assignment(partition);
         return builder.state(partition).exists()
@@ -155,7 +164,7 @@ final class PartitionStateDecider {
                 : Replicas.NONE;
     }
 
-    /** Whether the old replicas can be removed: all of the target is in sync, and one of it may lead. */
+    /** Whether the old replicas can be removed: all target replicas are in sync, and at least one of them may lead. */
     private boolean isComplete(PartitionId partition, Assignment assignment) {
         PartitionState state = builder.state(partition);
         Replicas target = assignment.target();
@@ -181,7 +190,7 @@ final class PartitionStateDecider {
         }
     }
 
-    /** A removed replica leaves the topic's znode, as its broker has stopped it or is gone. */
+    /** Drops a removed replica from the topic's znode, once its broker has stopped the replica or is gone. */
     static void hasStopped(DecisionBuilder builder, int broker, PartitionId partition) {
         Assignment assignment = builder.assignment(partition);
         if (assignment.stopping().contains(broker) && !builder.edit().isBeingDeleted(partition.topic())) {

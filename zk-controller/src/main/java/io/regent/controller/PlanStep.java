@@ -24,15 +24,18 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * One step of a plan. A move that copies is prepared in one step and begins in the next, so that the brokers know its throttle first.
- * Used by one thread, for one step.
+ * Takes one step of a plan. {@link MoveState} describes the stages through which the steps take each move. Used by one
+ * thread, for one step.
  */
 final class PlanStep {
 
     /** The most moves without a copy that begin in one step. Each raises a leader epoch. */
     private static final int MAX_WITHOUT_COPY = Elections.PORTION;
 
-    /** The most waiting moves that a step examines, of the endangered ones and of the others each, so that a failover need not wait for it. */
+    /**
+     * The most waiting moves that a step examines, so that a step does not delay a failover. The limit applies
+     * separately to endangered partitions and to the rest.
+     */
     static final int MAX_EXAMINED = 2_000;
 
     private final DecisionBuilder builder;
@@ -50,7 +53,7 @@ final class PlanStep {
     private final SortedSet<Integer> prepared = new TreeSet<>();
     private final SortedSet<Integer> started = new TreeSet<>();
 
-    /** The moves that are cancelled in this step. They stay throttled until the next. */
+    /** The moves that are cancelled in this step. They stay throttled until the next step. */
     private final SortedSet<Integer> reverted = new TreeSet<>();
 
     private int begunWithoutCopy;
@@ -108,7 +111,9 @@ final class PlanStep {
         };
     }
 
-    /** The plan that this one has replaced may have left copies running. They are taken over at once, so that they stay throttled. */
+    /**
+     * Adopts the copies that a replaced plan has left running. They are adopted at once, so that they stay throttled.
+     */
     private void adoptReassignments(BitSet pending) {
         int[] running = pending.stream()
                 .filter(this::isReassigning)
@@ -124,7 +129,7 @@ final class PlanStep {
         return now.assignment(moves.get(index).partition()).isReassigning();
     }
 
-    /** Takes a move further that was prepared, had begun, or is adopted. */
+    /** Advances a move that is prepared, started or adopted. */
     private void advance(int index) {
         Move move = moves.get(index);
         MoveState state = MoveState.of(move, now, head.accepted());
@@ -160,8 +165,9 @@ final class PlanStep {
     }
 
     /**
-     * The offline target of the replaced plan's reassignment may return before the move has given it a new one. Skipping the move at once
-     * would let that copy run without a throttle.
+     * Whether the move must wait for a reassignment of the replaced plan instead of being skipped. That reassignment
+     * copies again if its offline broker returns before the move has changed the target. Skipping the move would let
+     * the copy run without a throttle.
      */
     private boolean mustKeepThrottle(int index) {
         PlanProgress stored = now.operations().progress();
@@ -184,7 +190,10 @@ final class PlanStep {
         return head.command() == Command.CANCEL && head.accepted().contains(PlanHead.Risk.REFUSED_WRITES);
     }
 
-    /** A stuck reassignment may still be copying, so a move that is to give it a new target keeps its throttle while it waits. */
+    /**
+     * Lets a move wait. If the move is to replace a stuck reassignment, it keeps its throttle, because that
+     * reassignment may still be copying.
+     */
     private void postpone(int index, String reason) {
         if (isReassigning(index) && prepared.size() < MoveSlots.MAX_ACTIVE) {
             prepared.add(index);
@@ -192,7 +201,10 @@ final class PlanStep {
         report.waiting(moves.get(index), reason);
     }
 
-    /** Brokers may be copying, so the move keeps its throttle until the znode is repaired, or a cancellation is forced. */
+    /**
+     * Holds a move whose znode cannot be parsed. Brokers may be copying, so the move keeps its throttle until the znode
+     * is repaired, or a cancellation is forced.
+     */
     private void hold(int index, String reason) {
         if (isCancellationForced()) {
             report.note(moves.get(index).partition() + " is left as it is, because " + reason + ".");
@@ -204,7 +216,7 @@ final class PlanStep {
         }
     }
 
-    /** Those with the smallest ISR first, of the partitions that lack a replica; then all others. */
+    /** Offers the moves of under-replicated partitions first, smallest ISR first, and then all other moves. */
     private void offerEndangeredFirst(BitSet pending) {
         BitSet endangered = new BitSet();
         for (int index = pending.nextSetBit(0); index >= 0; index = pending.nextSetBit(index + 1)) {
@@ -220,7 +232,10 @@ final class PlanStep {
         offerBySize(examined(pending));
     }
 
-    /** All of these moves, or of too many a part that differs from step to step, so that blocked moves do not hide the others. */
+    /**
+     * Returns the waiting moves that this step examines. If there are too many, each step takes a different part, so
+     * that blocked moves do not hide the others.
+     */
     private BitSet examined(BitSet waiting) {
         int count = waiting.cardinality();
         if (count <= MAX_EXAMINED) {
@@ -237,8 +252,9 @@ final class PlanStep {
     }
 
     /**
-     * A small move takes a few steps however little it copies, so a run of them would leave the rate unused. Each broker first gets the
-     * large moves that use its rate, and the small ones pass through its other slots meanwhile. Within a size, the plan's order holds.
+     * A small move takes a few steps however little it copies, so a series of small moves would leave the rate unused.
+     * Each broker first gets the large moves that use its rate, and the small ones pass through its other slots
+     * meanwhile. Among large moves and among small moves, the plan's order holds.
      */
     private void offerBySize(BitSet pending) {
         for (int index = pending.nextSetBit(0); index >= 0; index = pending.nextSetBit(index + 1)) {
@@ -255,7 +271,10 @@ final class PlanStep {
         return now.state(moves.get(index).partition()).isr().size();
     }
 
-    /** Prepares a move if the limits allow it. They are checked first, as that is cheaper and decides for most moves of a large plan. */
+    /**
+     * Prepares a move if the limits allow it. The limits are checked first, as that is cheaper and decides for most
+     * moves of a large plan.
+     */
     private void offer(int index) {
         Move move = moves.get(index);
         boolean copies = !move.from().containsAll(move.to());
@@ -331,7 +350,7 @@ final class PlanStep {
         }
     }
 
-    /** Elects one portion, and returns how many. */
+    /** Elects the preferred leaders of one portion of the moved partitions, and returns the number of elections. */
     private int electPreferredLeaders() {
         int elected = 0;
         for (Iterator<Move> each = moves.iterator(); each.hasNext() && elected < Elections.PORTION; ) {
@@ -348,8 +367,8 @@ final class PlanStep {
     }
 
     /**
-     * Wanted anew in each step, which restores throttles that another tool has cleared. Rates stay on all brokers that the plan still names,
-     * so that their configurations do not change with each move.
+     * Sets the plan's throttles. Doing so in every step restores throttles that another tool has cleared. Rates stay on
+     * all brokers that the plan still names, so that their configurations do not change with each move.
      */
     private void throttle(Phase phase) {
         if (head.bytesPerSecond().isPresent() && !isIdle() && !phase.hasEnded()) {
@@ -370,7 +389,10 @@ final class PlanStep {
         }
     }
 
-    /** Until a reassignment has got its new target, the replicas of the old one copy. */
+    /**
+     * Adds the replicas that the partition's current reassignment is copying, since they continue until the move
+     * changes the target.
+     */
     private Move withRunningCopies(Move move) {
         Replicas copying = now.assignment(move.partition()).adding().filter(now::isLive);
         return new Move(move.partition(), move.topicId(), move.from(), move.to().union(copying), move.bytes());

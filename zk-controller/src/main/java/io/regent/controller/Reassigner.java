@@ -26,7 +26,10 @@ final class Reassigner {
     /** The most bytes of a broker id and its comma. */
     private static final int ID_BYTES = 11;
 
-    /** Room for about 5,000 partitions in one commit. Further ones are cancelled in the order that Kafka gives them. */
+    /**
+     * The size limit of the stored former orders: about 5,000 partitions in one commit. Any further partition gets
+     * Kafka's replica order if its reassignment is cancelled.
+     */
     private static final int MAX_FORMER_ORDER_BYTES = 450_000;
 
     private final DecisionBuilder builder;
@@ -68,7 +71,10 @@ final class Reassigner {
         return outcome;
     }
 
-    /** Whether a cancel could take the partition back. A reassignment that has arrived cannot be undone, in any term. */
+    /**
+     * Whether a cancellation could restore the partition's old replicas. A reassignment that has reached its target
+     * cannot be undone, even by a later term.
+     */
     boolean isCancellable(PartitionId partition) {
         Assignment current = now.assignment(partition);
         return current.isReassigning()
@@ -76,11 +82,13 @@ final class Reassigner {
     }
 
     /**
-     * Records whether a reassignment that a new term finds with only replicas to remove has arrived; if so, its target becomes its
-     * former order. One that a Regent controller left running has a former order. Otherwise the ISR tells, but only at this
-     * moment: the removed replicas may join it again.
+     * Resumes a reassignment that a new term finds with only replicas to remove. If the reassignment has reached its
+     * target, the target is recorded as its former order, so that it cannot be cancelled.
      *
-     * @param isr as the last term left it
+     * <p>A reassignment that a Regent controller left running already has a former order. For any other, the ISR shows
+     * whether the target was reached, but only now: the removed replicas may join the ISR again.
+     *
+     * @param isr the ISR as the last term left it
      */
     void resume(PartitionId partition, Replicas isr) {
         Assignment found = now.assignment(partition);
@@ -113,7 +121,10 @@ final class Reassigner {
         builder.edit().setOperations(builder.edit().operations().withFormerOrders(needed));
     }
 
-    /** A znode that cannot be parsed may hold a reassignment again when it is repaired. */
+    /**
+     * Whether the former order must stay stored. It stays for an unreadable topic, whose znode may hold a reassignment
+     * again once it is repaired.
+     */
     private boolean isNeeded(PartitionId partition, Replicas former) {
         Assignment assignment = builder.assignment(partition);
         return assignment.onlyRemoves()

@@ -18,12 +18,16 @@ import java.util.function.Consumer;
 /**
  * Reassignments (KIP-455): started, replaced and cancelled by clients or by {@code /admin/reassign_partitions}. Pure.
  *
- * <p>A reassignment's whole state is in the topic's znode, so a new term can resume it: the replicas are the target, followed by
- * those to be removed. {@link PartitionStateDecider} completes it when all target replicas are in the ISR.
+ * <p>A reassignment's whole state is in the topic's znode, so a new term can resume it: the replicas are the target,
+ * followed by those to be removed. {@link PartitionStateDecider} completes the reassignment when all target replicas
+ * are in the ISR.
  */
 record Reassignments(ControllerSettings settings, Term term) {
 
-    /** A client requested reassignments, or to cancel some. They replace those that run. */
+    /**
+     * Starts or cancels the reassignments that a client has requested. A new target replaces the partition's running
+     * reassignment.
+     */
     Decision requested(ClusterImage now, ControllerRequests.AlterReassignments request) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         Reassigner reassigner = new Reassigner(builder, new PartitionStateDecider(builder, settings), now);
@@ -49,7 +53,10 @@ record Reassignments(ControllerSettings settings, Term term) {
         return new DecisionBuilder(now, term).build(new ControllerResponse.ReassignmentsListed(running));
     }
 
-    /** A tool wrote {@code /admin/reassign_partitions}, or a write to it was seen. Its targets replace those of running reassignments. */
+    /**
+     * Handles a change of {@code /admin/reassign_partitions}. The znode's targets replace those of running
+     * reassignments.
+     */
     Decision observed(ClusterImage now, Event.ReassignmentsObserved event) {
         if (!event.orders().isNewerThan(now.reassignmentZnode())) {
             return new DecisionBuilder(now, term).build();

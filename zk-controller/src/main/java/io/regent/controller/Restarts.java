@@ -38,7 +38,7 @@ final class Restarts {
                 .forEach(broker -> crashed.add(broker.id()));
     }
 
-    /** Within a term, among the registrations that have appeared. */
+    /** Finds the restarts among the registrations that have appeared during a term. */
     static Restarts among(Collection<BrokerRegistration> arrived, ClusterImage before) {
         Restarts restarts = new Restarts(arrived, before.knownBrokers(), true);
         restarts.unhandled.stream()
@@ -48,8 +48,9 @@ final class Restarts {
     }
 
     /**
-     * At a takeover. Without a record, as after a term of Kafka's controller, the registrations count as handled. Kafka's controller
-     * assumes the same, and the brokers may have served for months since they registered.
+     * Finds the restarts at a takeover. Without a record of the known brokers, as after a term of Kafka's controller,
+     * the registrations count as handled. Kafka's controller assumes the same, and the brokers may have served for
+     * months since they registered.
      */
     static Restarts atTakeover(ClusterImage loaded) {
         return new Restarts(
@@ -58,7 +59,10 @@ final class Restarts {
                 loaded.knownBrokers().isKept());
     }
 
-    /** Only Regent's brokers say so. The epoch must match: a registration in between may have followed a crash. */
+    /**
+     * Whether the broker reports that it has lost no records, which only Regent's brokers do. Its previous epoch must
+     * be the known one, because a registration in between may have followed a crash.
+     */
     private boolean isClean(BrokerRegistration broker) {
         return broker.mark()
                 .filter(mark -> known.has(broker.id(), mark.previousEpoch()))
@@ -92,7 +96,10 @@ final class Restarts {
         builder.setKnownBrokers(entries);
     }
 
-    /** Returns false if an unreadable znode may hide a replica. The term after its repair then has to handle the crash. */
+    /**
+     * Marks the broker as doubtful in each of its ISRs. Returns false if an unreadable znode may hide a replica; the
+     * term that follows the znode's repair then has to handle the crash.
+     */
     private boolean markDoubtful(
             DecisionBuilder builder, ClusterImage image, int brokerId, boolean hasUnreadableTopic) {
         boolean hasRunBefore = known.entry(brokerId).isPresent();

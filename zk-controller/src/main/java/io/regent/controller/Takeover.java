@@ -9,8 +9,8 @@ import io.regent.metadata.TopicImage;
 import java.util.function.Consumer;
 
 /**
- * The first step of a term: it decides whatever the former term left undone, or what happened between the two, from what was
- * loaded alone. Pure.
+ * Takes the first step of a term. Using only the loaded state, it decides whatever the previous term left undone and
+ * whatever happened between the terms. Pure.
  */
 record Takeover(ControllerSettings settings, Term term, MisplacedReplicas misplacement) {
 
@@ -23,7 +23,8 @@ record Takeover(ControllerSettings settings, Term term, MisplacedReplicas mispla
         event.history().removeOutdated(builder.edit(), loaded);
         Restarts restarts = Restarts.atTakeover(loaded);
         if (loaded.hosts().stream().anyMatch(restarts::hasCrashed)) {
-            // The cluster has had no controller for as long as a restart takes. Nobody has seen who outlived whom.
+            // The cluster has had no controller for as long as a restart takes. So the order in which the brokers
+            // failed is unknown.
             builder.edit().setUnconfirmed(loaded.hosts());
         }
         restarts.handle(builder, builder.image());
@@ -52,7 +53,10 @@ record Takeover(ControllerSettings settings, Term term, MisplacedReplicas mispla
         }
     }
 
-    /** The leader epoch of whatever is being reassigned rises: the last term may have ended before it sent the reassignment. */
+    /**
+     * Decides one partition. A partition that is being reassigned gets a new leader epoch, because the last term may
+     * have ended before it sent the reassignment.
+     */
     private void decide(
             DecisionBuilder builder, PartitionStateDecider decider, ClusterImage begun, PartitionId partition) {
         misplacement.move(builder, begun, partition);

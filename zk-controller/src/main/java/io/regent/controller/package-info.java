@@ -1,7 +1,9 @@
 /**
- * The controller's decisions: pure functions from a cluster image and an event to the next image, and from the
- * difference to what ZooKeeper must hold and what must be sent to brokers.
+ * This package is the controller's pure core. It takes a cluster image and an event, and decides on the next image. It
+ * uses no ZooKeeper, network, Kafka classes, threads, clock or randomness.
  *
- * <p>Sees no ZooKeeper, no network, no Kafka class, no thread, no clock and no randomness.
+ * <p>Begin with {@code Controller}, which names the class that handles each event. {@code PartitionStateDecider},
+ * {@code LeaderAndIsrRules} and {@code LeaderElection} choose leaders and ISRs. {@code MoveState} describes how the
+ * moves of a plan are executed.
  */
 package io.regent.controller;

@@ -27,7 +27,10 @@ public final class BrokerZnode {
     public static final int CURRENT_VERSION = 5;
 
     private static final String PLAINTEXT = "PLAINTEXT";
-    /** The security protocols that Kafka's brokers know. An address with any other cannot be sent to them. */
+    /**
+     * The security protocols that Kafka's brokers know. An endpoint with another protocol cannot be sent to those
+     * brokers.
+     */
     private static final Set<String> PROTOCOLS = Set.of(PLAINTEXT, "SSL", "SASL_PLAINTEXT", "SASL_SSL");
 
     private static final int NO_PORT = -1;
@@ -57,7 +60,10 @@ public final class BrokerZnode {
         throw new BadZnodeException(PARENT + "/" + child, "its name is not a broker id");
     }
 
-    /** As Kafka writes it: the top-level host and port are those of the first PLAINTEXT endpoint, for old clients. */
+    /**
+     * Encodes a registration as Kafka does: the top-level host and port are those of the first PLAINTEXT endpoint, for
+     * old clients.
+     */
     public static byte[] encode(BrokerRegistration broker) {
         return Json.object(json -> writeFields(json, broker));
     }

@@ -41,9 +41,10 @@ public final class PartitionStateZnode {
     }
 
     /**
-     * As Kafka writes it: the recovery state is included only while a leader recovers (KIP-704).
+     * Encodes a state as Kafka does: the recovery state is included only while a leader recovers (KIP-704).
      *
-     * <p>Built as text, since nothing in it needs escaping and the death of one broker can cause a hundred thousand writes.
+     * <p>The JSON is built as text, since nothing in it needs escaping and the death of one broker can cause a hundred
+     * thousand writes.
      */
     public static byte[] encode(PartitionState state) {
         StringBuilder json = new StringBuilder(USUAL_BYTES)
@@ -77,7 +78,10 @@ public final class PartitionStateZnode {
         return Json.read(path, data, json -> state(new Fields(path, json), znodeVersion));
     }
 
-    /** The same as {@link #state} for JSON in the usual form; null if {@link #state} must parse it. */
+    /**
+     * Parses JSON in the usual form without the general parser. Returns null for any other form, which {@link #state}
+     * must then parse.
+     */
     static PartitionState usualState(PlainJson json, int znodeVersion) {
         int leader = PlainJson.UNUSUAL;
         int leaderEpoch = PlainJson.UNUSUAL;

@@ -1,8 +1,10 @@
 /**
- * The znodes of Apache Kafka's ZooKeeper mode, one small class each: its path, and the encoding and decoding of its data,
- * byte for byte as Kafka 3.9 writes it.
+ * This package has one class for each kind of znode, which knows the znode's path and encodes and decodes its data.
+ * Apache Kafka's znodes are written byte for byte as Kafka 3.9 writes them. Regent's own znodes are here too.
  *
- * <p>Reading tolerates unknown fields and older versions of a format, and rejects anything else with a {@link
- * io.regent.metadata.znode.BadZnodeException}. All methods are pure and may be called by any thread.
+ * <p>Reading tolerates unknown fields and older versions of a format, and rejects anything else with a
+ * {@code BadZnodeException}. All methods are pure and may be called by any thread.
+ *
+ * <p>Begin with {@code PartitionStateZnode} and {@code BrokerZnode}.
  */
 package io.regent.metadata.znode;

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the chroot of a connect string over a short session of its own, since a session inside the chroot cannot. A class
- * of its own, so that a node loads Curator only if the chroot is missing.
+ * Creates the chroot of a connect string over a short session of its own, since a session inside the chroot cannot.
+ * This is a separate class so that a node loads Curator only if the chroot is missing.
  */
 public final class Chroot {
 

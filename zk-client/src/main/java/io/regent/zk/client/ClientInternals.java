@@ -36,7 +36,10 @@ final class ClientInternals {
         wakeUp.setAccessible(true);
     }
 
-    /** Empty if an application that embeds Regent brings a version of ZooKeeper's client that has other members. */
+    /**
+     * Returns access to the client's private members; empty if an application that embeds Regent brings a version of
+     * ZooKeeper's client that lacks them.
+     */
     static Optional<ClientInternals> of(ClientCnxn connection) {
         try {
             return Optional.of(new ClientInternals(connection));
@@ -62,7 +65,10 @@ final class ClientInternals {
         }
     }
 
-    /** Makes the connection, or the attempt, time out now. The client restores its read timeout when it is connected again. */
+    /**
+     * Makes the connection, or the attempt to connect, time out now. The client restores its read timeout when it is
+     * connected again.
+     */
     void timeOut() {
         try {
             readTimeout.setInt(connection, 0);

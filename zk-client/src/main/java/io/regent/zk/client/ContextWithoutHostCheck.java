@@ -7,9 +7,10 @@ import javax.net.ssl.SSLException;
 /**
  * The TLS context of a client whose {@code zookeeper.ssl.endpoint.identification.algorithm} is empty.
  *
- * <p>Netty 4.2 checks the server's host name in every context that it builds, and ZooKeeper does not switch that off. ZooKeeper
- * does accept a finished context from a supplier, but creates the supplier by its name and without arguments. So the client's
- * security is handed over in the thread that asks for that name.
+ * <p>Netty 4.2 checks the server's host name in every context that it builds, and ZooKeeper does not switch that off.
+ * ZooKeeper does accept a finished context from a supplier, but creates the supplier by its name and without arguments.
+ * So the client's security settings are passed in a thread-local variable, which is set when ZooKeeper asks for the
+ * class name.
  */
 public final class ContextWithoutHostCheck implements Supplier<SSLContext> {
 

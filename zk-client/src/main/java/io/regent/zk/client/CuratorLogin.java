@@ -33,14 +33,14 @@ final class CuratorLogin implements CuratorListener {
     private final AtomicInteger failures = new AtomicInteger();
     private final AtomicBoolean replacing = new AtomicBoolean();
 
-    /** @param client not started yet */
+    /** @param client a client that has not been started yet */
     CuratorLogin(CuratorFramework client, ZkSecurity security) {
         this.client = client;
         this.security = security;
         client.getCuratorListenable().addListener(this);
     }
 
-    /** Completes when a server has served a first request, and fails if the login does before. */
+    /** Completes when a server has served the first request. Fails if the login fails before that. */
     CompletableFuture<Void> first() {
         return first;
     }

@@ -55,7 +55,7 @@ public final class Curators {
                 .retryPolicy(new RetryNTimes(0, 0))
                 // The addresses that the ensemble knows itself by may not be reachable from here.
                 .ensembleTracker(false)
-                // The default is this host's IP address.
+                // By default, Curator stores this host's IP address in a znode that is created without data.
                 .defaultData(new byte[0])
                 // ZooKeeper deletes a container znode with its last child.
                 .dontUseContainerParents()

@@ -55,7 +55,9 @@ final class ExecutorThread implements SessionThread, AutoCloseable {
         }
     }
 
-    /** Lets the running task finish, and drops those that wait. */
+    /**
+     * Stops the thread once the tasks that are already due have run. Tasks that are scheduled for later are dropped.
+     */
     @Override
     public void close() {
         executor.shutdown();

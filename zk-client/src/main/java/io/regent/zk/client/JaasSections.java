@@ -30,8 +30,8 @@ public final class JaasSections extends Configuration {
     /**
      * The name of a section that holds this entry.
      *
-     * @param key the key that holds the entry, for errors
-     * @throws ConfigException if the entry is invalid; the message contains nothing of it
+     * @param key the configuration key of the entry, for error messages
+     * @throws ConfigException if the entry is invalid; the message does not quote the entry
      */
     public static synchronized String add(String key, Password entry) {
         String name = NAMES.get(entry);

@@ -4,10 +4,16 @@ import io.regent.common.AttemptLimit;
 import io.regent.zk.client.Servers.Connection;
 import java.util.Optional;
 
-/** Limits how often a session gives up an established connection. Giving up an attempt to connect is free. Used by one thread. */
+/**
+ * Limits how often a session gives up an established connection. Giving up an attempt to connect is not limited. Used
+ * by one thread.
+ */
 final class MoveLimit {
 
-    /** A move during a write costs the controller its term. Beyond this limit, only the client's own timeouts end a connection. */
+    /**
+     * The most moves in one window, because a move during a write costs the controller its term. Beyond this limit,
+     * only the client's own timeouts end a connection.
+     */
     private static final int MAX_MOVES = 3;
 
     private static final long MOVES_WINDOW_MS = 30_000;

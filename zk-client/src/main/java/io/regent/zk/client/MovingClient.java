@@ -16,7 +16,7 @@ class MovingClient extends ZooKeeper {
     static final byte[] NO_PASSWORD = new byte[16];
 
     /**
-     * @param sessionId {@link #NEW_SESSION}, with {@link #NO_PASSWORD}, or that of an earlier client
+     * @param sessionId {@link #NEW_SESSION}, with {@link #NO_PASSWORD}, or the session id of an earlier client
      * @throws IOException when no socket can be created
      */
     MovingClient(

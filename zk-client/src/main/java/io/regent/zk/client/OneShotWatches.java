@@ -17,7 +17,7 @@ import org.apache.zookeeper.ZooKeeper;
 final class OneShotWatches {
 
     private final ZooKeeper zooKeeper;
-    /** By path and by the caller's watcher: the watch that sets itself again. */
+    /** The watchers that set themselves again after each event, by path and then by the caller's watcher. */
     private final Map<String, Map<Watcher, Watcher>> lasting = new ConcurrentHashMap<>();
 
     OneShotWatches(ZooKeeper zooKeeper) {

@@ -16,7 +16,10 @@ public final class ReadOnlySession implements ZkSession, AutoCloseable {
     private final Observer observer;
     private final Map<Listener, Listener> listeners = new ConcurrentHashMap<>();
 
-    /** Callers recognize a session by the identity of its handle. Session's thread only. */
+    /**
+     * The last handle that was returned. It is reused, because callers recognize a session by the identity of its
+     * handle. Session's thread only.
+     */
     private ReadOnlyHandle lastHandle;
 
     /** Is notified of the outcome of reads, on the session's thread. */

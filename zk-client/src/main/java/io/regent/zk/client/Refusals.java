@@ -41,9 +41,9 @@ final class Refusals {
     private Refusals() {}
 
     /**
-     * Waits for a client's first session. Fails early if no server's TLS fits the client's. Blocks.
+     * Waits for a client's first session. Fails early if the TLS handshake fails with every server. Blocks.
      *
-     * @param first fails if the login does
+     * @param first completes with the first session, and fails if the login fails
      * @throws ZkRefusedException if the login or a TLS handshake has failed, and there is no session
      */
     static <T> T await(CompletableFuture<T> first, String connect, ZkSecurity security, long timeoutMs)
@@ -66,7 +66,10 @@ final class Refusals {
         }
     }
 
-    /** Repeats until {@code first} is done. A server that hangs blocks only the examining thread. */
+    /**
+     * Examines the servers repeatedly until {@code first} is done. A server that hangs blocks only the examining
+     * thread.
+     */
     private static void examineLater(
             CompletableFuture<?> first, String connect, ZkSecurity security, AtomicReference<String> fault) {
         Runnable examine = () -> {
@@ -94,7 +97,7 @@ final class Refusals {
         return sasl != null && sasl.isFailed();
     }
 
-    /** Logs for each server why the TLS handshake fails, if it does. Does not block. */
+    /** Tries a TLS handshake with each server, and logs the reason for each failure. Does not block. */
     static void logHandshakes(ZkSettings settings) {
         Thread.ofPlatform()
                 .daemon()
@@ -105,7 +108,10 @@ final class Refusals {
                                 .ifPresent(fault -> LOG.error("Cannot connect: {}", fault))));
     }
 
-    /** What is wrong between this client and this server; empty if nothing is, or the server cannot be reached. Blocks. */
+    /**
+     * Describes the TLS problem between this client and this server; empty if there is none, or if the server cannot be
+     * reached. Blocks.
+     */
     private static Optional<String> ofHandshake(InetSocketAddress server, ZkSecurity security) {
         String name = "ZooKeeper at " + server.getHostString() + ":" + server.getPort();
         try {
@@ -133,7 +139,10 @@ final class Refusals {
                 : Optional.empty();
     }
 
-    /** Whether either side has rejected the other, unlike a server that closes connections while it starts. */
+    /**
+     * Whether one side has deliberately rejected the other. False if the connection was merely closed, as by a server
+     * that is starting.
+     */
     private static boolean isDecision(IOException e) {
         return e instanceof SSLException
                 && (rejectsServer(e)
@@ -174,7 +183,10 @@ final class Refusals {
         }
     }
 
-    /** Why a login has failed. Repeats its local part, which for Kerberos blocks until the KDC responds. */
+    /**
+     * Describes why a login has failed. To find out, it repeats the client's part of the login, which for Kerberos
+     * blocks until the KDC responds.
+     */
     private static String ofLogin(ZkSecurity security) {
         if (security.login().isEmpty()) {
             return LOGIN_REQUIRED;

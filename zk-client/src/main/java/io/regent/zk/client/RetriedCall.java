@@ -5,11 +5,11 @@ import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Repeats a call to ZooKeeper while its reply is lost, for a limited time. Only for calls that are harmless when they take
- * effect twice. Session's thread only.
+ * Repeats a call to ZooKeeper while its reply is lost, for a limited time. Only for calls that are harmless when they
+ * take effect twice. Session's thread only.
  *
- * <p>The call sees every write that was complete when it was made. Most calls follow a message from elsewhere, such as a request of
- * the controller, and this node's ZooKeeper server may lag behind what the message is about.
+ * <p>The call sees every write that was complete when the call was made. Most calls follow a message from elsewhere,
+ * such as a request of the controller, and this node's ZooKeeper server may lag behind what the message is about.
  */
 public final class RetriedCall<T> {
 

@@ -29,7 +29,7 @@ public final class Retry implements ZkSession.Listener {
 
     @Override
     public void reconnected(ZkHandle handle) {
-        // The other listeners set their watches first.
+        // Queue the task, so that the other listeners set their watches before it runs.
         session.thread().execute(this::run);
     }
 

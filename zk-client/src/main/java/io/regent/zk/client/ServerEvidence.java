@@ -11,20 +11,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a session that waits for its server would be served better by another. It has no IO and no clock, and is not
- * thread-safe.
+ * Decides whether a session that waits for its server would be served better by another. It has no IO and no clock, and
+ * is not thread-safe.
  *
- * <p>The wait alone proves nothing. A server responds to a session in order, so a slow disk, a large read or a paused leader delay
- * every response, and a move would only fail the calls in flight. So after {@link #QUERY_TICKS} all servers are queried for their
- * status, over new connections, where nothing is queued. The session leaves a server that is
+ * <p>The wait alone proves nothing. A server responds to a session in order, so a slow disk, a large read or a paused
+ * leader delay every response, and a move would only fail the calls in flight. So after {@link #QUERY_TICKS} all
+ * servers are queried for their status, over new connections, where nothing is queued. The session leaves a server that
+ * is
  *
  * <ul>
  *   <li><i>silent</i>: it has responded to nothing for {@link #SILENT_TICKS}, while another server has; or
- *   <li><i>stuck</i>: it has applied no transaction between two queries, although another server was ahead of it at the first.
- *       That is a follower without its leader, or a leader that has been replaced.
+ *   <li><i>stuck</i>: it has applied no transaction between two queries, although another server was ahead of it at the
+ *       first query. That is a follower without its leader, or a leader that has been replaced.
  * </ul>
  *
- * <p>Time is counted in ticks, so a pause of this process counts as one tick, however long it lasts. An instance covers one wait.
+ * <p>Time is counted in ticks, so a pause of this process counts as one tick, however long it lasts. An instance covers
+ * one wait.
  */
 final class ServerEvidence {
 
@@ -38,7 +40,10 @@ final class ServerEvidence {
 
     private static final class Server {
         private int quietTicks;
-        /** The ticks that do not count after a response. At least one, which completes only a part of an interval. */
+        /**
+         * How many ticks after a response do not count as quiet. At least one is skipped, because the first tick
+         * follows the response by less than a full interval.
+         */
         private int restTicks = 1;
 
         private boolean queried;
@@ -59,8 +64,9 @@ final class ServerEvidence {
     /**
      * Counts a tick, and returns the servers to query now.
      *
-     * @param stalled whether the client has waited for the same connection during the whole tick. While servers refuse it
-     *     promptly, as during an election, only those are queried that have left a query without a response
+     * @param stalled whether the client has waited for the same connection during the whole tick. While servers refuse
+     *     the client promptly, as during an election, a server is queried only if it has not responded to an earlier
+     *     query
      */
     List<InetSocketAddress> tick(boolean stalled) {
         List<InetSocketAddress> due = new ArrayList<>();
@@ -77,7 +83,10 @@ final class ServerEvidence {
         return due;
     }
 
-    /** A new leader shows a zxid with the counter 0, which is no transaction and which its followers never show. */
+    /**
+     * The highest zxid that a server has reported. A zxid with the counter 0 is ignored: only a new leader reports it,
+     * and it stands for no transaction.
+     */
     private long highestZxid() {
         return servers.values().stream()
                 .flatMapToLong(server -> server.zxid.stream())
@@ -86,7 +95,7 @@ final class ServerEvidence {
                 .orElse(0);
     }
 
-    /** @param zxid the last transaction that the server has applied, if it tells */
+    /** @param zxid the last transaction that the server has applied; empty if the server does not report it */
     void responded(InetSocketAddress address, OptionalLong zxid) {
         Server server = servers.get(address);
         server.stuck = server.behind && zxid.equals(server.zxid);
@@ -97,13 +106,16 @@ final class ServerEvidence {
         server.restTicks = Math.min(2 * server.restTicks, MAX_REST_TICKS);
     }
 
-    /** The server has refused or closed the query's connection. It is not silent, but no reason to leave another server either. */
+    /**
+     * Records that the server has refused or closed the query's connection. Such a server is not silent, but does not
+     * count as a working alternative either.
+     */
     void refused(InetSocketAddress address) {
         responded(address, OptionalLong.empty());
         servers.get(address).responded = false;
     }
 
-    /** The query has timed out, or has found no way to the server. */
+    /** Records that the query has timed out, or that there is no route to the server. */
     void unreachable(InetSocketAddress address) {
         servers.get(address).queried = false;
     }

@@ -26,21 +26,30 @@ final class ServerMonitor implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerMonitor.class);
 
-    /** A server is silent 800 to 1000 ms after its last response. */
+    /** The interval between ticks. With this value a server counts as silent 800 to 1000 ms after its last response. */
     private static final long TICK_MS = 200;
 
-    /** One in this many heartbeats passes through ZooKeeper's leader, because a follower that has lost it still serves reads. */
+    /**
+     * One in this many heartbeats passes through ZooKeeper's leader, because a follower that has lost its leader still
+     * serves reads.
+     */
     private static final int SYNC_EVERY = 5;
 
     /** The timeout is long, so that queries do not pile up at an overloaded server. No decision waits for it. */
     private static final int QUERY_TIMEOUT_MS = 10_000;
 
-    /** The limit for each server. Without it, the handshakes of many nodes could delay heartbeats and so cause more handshakes. */
+    /**
+     * The most TLS queries per server in one window. Without a limit, the handshakes of many nodes could delay
+     * heartbeats and so cause more handshakes.
+     */
     private static final int MAX_TLS_QUERIES = 8;
 
     private static final long TLS_QUERIES_WINDOW_MS = 60_000;
 
-    /** A longer wait is examined despite that limit, since a host may fail just after a busy period. */
+    /**
+     * After this many ticks of waiting, servers are queried despite {@link #MAX_TLS_QUERIES}, since a host may fail
+     * just after a busy period.
+     */
     private static final int LONG_WAIT_TICKS = 10;
 
     private final ZooKeeper client;

@@ -17,22 +17,28 @@ import org.apache.zookeeper.client.HostProvider;
 import org.apache.zookeeper.client.StaticHostProvider;
 
 /**
- * Decides which server of a connect string a client tries next, and when. The servers take turns in a random order, so the one
- * that has just failed is tried last. Silent servers are left out.
+ * Decides which server of a connect string a client tries next, and when. The servers take turns in a random order, so
+ * the one that has just failed is tried last. Silent servers are left out.
  *
- * <p>A server older than 3.6 closes the connection when it gets a request that it does not know. The client then returns to the
- * same server, and avoids such requests. That holds for this one connection: the next server may be newer, as may this one
- * after its restart. Thread-safe.
+ * <p>A server older than 3.6 closes the connection when it gets a request that it does not know. The client then
+ * returns to the same server, and avoids such requests. It avoids them only on that connection, because the next
+ * connection may reach a newer or an upgraded server. Thread-safe.
  */
 final class Servers implements HostProvider {
 
-    /** Netty closes a connection in the background, and the client would take that for the failure of the next one. */
+    /**
+     * The shortest pause between attempts. Netty closes a connection in the background, and the client would mistake
+     * that for a failure of the next connection.
+     */
     private static final long CLOSING_MS = 20;
 
     /** The interval between attempts once all servers have failed. Servers refuse clients while they elect a leader. */
     private static final long QUICK_INTERVAL_MS = 100;
 
-    /** This many attempts outlast an election. Later ones slow down, so that they do not flood an ensemble in trouble. */
+    /**
+     * The number of attempts at the quick interval, enough to outlast an election. Later attempts are slower, so that
+     * they do not flood an ensemble in trouble.
+     */
     private static final int QUICK_ATTEMPTS = 40;
 
     private static final long SLOW_INTERVAL_MS = 1_000;
@@ -52,7 +58,7 @@ final class Servers implements HostProvider {
     private Set<InetSocketAddress> silent = Set.of();
     private Optional<Connection> current = Optional.empty();
     private Optional<InetSocketAddress> connected = Optional.empty();
-    /** The old server to return to. */
+    /** The server older than 3.6 to which the next attempt returns. */
     private Optional<InetSocketAddress> old = Optional.empty();
 
     private boolean isBackAtOld;
@@ -73,7 +79,7 @@ final class Servers implements HostProvider {
         connectTimeoutMs = sessionTimeoutMs / order.size();
     }
 
-    /** Called once the client exists, which may be after its first attempt. */
+    /** Connects this provider to its client. The client may already have made its first attempt by then. */
     synchronized void attach(Optional<ClientInternals> internals, BooleanSupplier loginRejected) {
         this.internals = internals;
         this.loginRejected = loginRejected;
@@ -83,7 +89,7 @@ final class Servers implements HostProvider {
         return List.copyOf(order);
     }
 
-    /** Empty between two attempts. */
+    /** The current connection or attempt to connect; empty between two attempts. */
     synchronized Optional<Connection> current() {
         return current;
     }
@@ -93,7 +99,7 @@ final class Servers implements HostProvider {
         return connected;
     }
 
-    /** Leaves out exactly these servers from now on, unless there is no other. */
+    /** Replaces the set of servers to skip. If all servers are in the set, none is skipped. */
     synchronized void skip(Set<InetSocketAddress> servers) {
         silent = servers;
     }
@@ -145,7 +151,8 @@ final class Servers implements HostProvider {
         long lastedMs = Time.SYSTEM.hiResClockMs() - attemptedMs;
         failures = current.get().established() && lastedMs >= STABLE_MS ? 0 : failures + 1;
         current = Optional.empty();
-        // The next attempt erases the outcome of the login, which the client's owner has yet to see.
+        // Pause after a rejected login: the next attempt erases the login's outcome, which the client's owner has yet
+        // to see.
         return loginRejected.getAsBoolean()
                 ? SLOW_INTERVAL_MS
                 : Math.max(CLOSING_MS, intervalMs(failures, order.size()) - lastedMs);

@@ -17,9 +17,9 @@ final class SessionClient extends MovingClient {
     private volatile boolean ending;
 
     /**
-     * Opens a client for a session. ZooKeeper decides whether it still exists.
+     * Opens a client for a session. ZooKeeper decides whether the session still exists.
      *
-     * @param sessionId {@link #NEW_SESSION}, with {@link #NO_PASSWORD}, or that of an earlier client
+     * @param sessionId {@link #NEW_SESSION}, with {@link #NO_PASSWORD}, or the session id of an earlier client
      * @throws IOException when no socket can be created
      */
     SessionClient(ZkSettings settings, Watcher watcher, long sessionId, byte[] password, Servers servers)

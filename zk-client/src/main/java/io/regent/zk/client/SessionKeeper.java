@@ -22,7 +22,10 @@ final class SessionKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionKeeper.class);
 
-    /** Delay before creating another client, for example when file descriptors ran out. Doubles with each consecutive failed login. */
+    /**
+     * Delay before creating another client, for example when file descriptors ran out. The delay doubles with each
+     * consecutive failed login.
+     */
     private static final long RETRY_MS = 1_000;
 
     /** Is notified of the session's state. */
@@ -33,7 +36,7 @@ final class SessionKeeper {
         /** The server has served the first request of this connection. */
         void accepted();
 
-        /** The login has failed, or the server requires one. It is tried again. */
+        /** The login has failed, or the server requires a login and none is configured. The keeper tries again. */
         void refused();
 
         /** The connection is lost. The session may still exist. */
@@ -51,10 +54,13 @@ final class SessionKeeper {
     private final Listener listener;
     private final Optional<InetSocketAddress> avoided;
     private final ZooKeeperHandle handle;
-    /** When ZooKeeper's client gives up a session for which it has found no server. */
+    /** The time after which ZooKeeper's client gives up a session for which it has found no server. */
     private final long clientLimitMs;
 
-    /** Each login attempt extends the session, so the longest delay lets it expire: another node can then become the controller. */
+    /**
+     * The delays between failed logins. Each attempt extends the session, so the longest delay exceeds the session
+     * timeout. The session then expires, and another node can become the controller.
+     */
     private final ExponentialBackoff loginBackoff;
 
     private Client client;
@@ -91,7 +97,7 @@ final class SessionKeeper {
         return Optional.ofNullable(client).map(last -> last.zooKeeper);
     }
 
-    /** One of the clients, and what is known of it. */
+    /** One of the session's successive clients, with its connection and login state. */
     private final class Client implements Watcher {
         private final long sinceMs = thread.nowMs();
         private final SessionClient zooKeeper;
@@ -159,7 +165,7 @@ final class SessionKeeper {
     private void connected() {
         generation++;
         connected = true;
-        // This server may lag behind the last one. Later reads wait for this.
+        // This server may lag behind the previous server. The sync makes later reads wait until it has caught up.
         Calls.then(handle.sync("/"), synced -> listener.accepted(), failure -> {
             if (failure.is(Code.SESSIONCLOSEDREQUIRESASLAUTH)) {
                 LOG.error(Refusals.LOGIN_REQUIRED);

@@ -44,7 +44,7 @@ public final class WatchedZnode<T> {
      * @param mode a recursive watch covers only the znode and its children on a server that has no such watches
      * @param initial the result of {@link #last} before the first read
      * @param reader reads the znode, and what belongs to it
-     * @param receiver gets each result, when {@link #last} returns it already
+     * @param receiver gets each result, after {@link #last} has been updated
      */
     public WatchedZnode(
             String path,
@@ -142,7 +142,10 @@ public final class WatchedZnode<T> {
         }
     }
 
-    /** Runs beside the read, which it must not delay. So a child may have changed before it is watched, and is read again. */
+    /**
+     * Watches the children that have no watch yet. This runs alongside the read, so as not to delay it. A child may
+     * therefore change before its watch is set, so another read follows.
+     */
     private void watchNewChildren(ZkHandle handle, List<String> names) {
         for (String name : names) {
             if (handle == watchedHandle && watchedChildren.add(name)) {

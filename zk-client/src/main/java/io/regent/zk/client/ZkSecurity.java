@@ -24,8 +24,8 @@ public final class ZkSecurity {
     public static final ZkSecurity NONE = new ZkSecurity(Map.of(), Optional.empty(), false);
 
     /**
-     * @param section its name in the JVM's JAAS configuration
-     * @param origin where the user has configured it, for messages
+     * @param section the name of the login's section in the JVM's JAAS configuration
+     * @param origin where the user has configured the login, for messages
      */
     record Login(String section, String origin) {}
 
@@ -92,7 +92,7 @@ public final class ZkSecurity {
         return ZnodeAcls.of(path, setAcl);
     }
 
-    /** {@code zookeeper.set.acl}. */
+    /** Whether {@code zookeeper.set.acl} is true. */
     public boolean setsAcls() {
         return setAcl;
     }
@@ -111,7 +111,7 @@ public final class ZkSecurity {
         return !tls.isEmpty();
     }
 
-    /** This client's certificates as its key store has them now; none if it has no usable one. Reads the file. */
+    /** Reads this client's certificates from its key store. Returns an empty list if there is no usable key store. */
     public List<X509Certificate> certificates() {
         ZkStoreFile keys = ZkTls.store(ZkTls.KEY_STORE, tls);
         return keys.isSet() ? keys.keyCertificates() : List.of();
@@ -135,7 +135,7 @@ public final class ZkSecurity {
         return login;
     }
 
-    /** What {@link ClientConfig} needs, passwords included. */
+    /** The properties for {@link ClientConfig}. They include passwords. */
     Map<String, String> clientProperties() {
         Map<String, String> properties = new HashMap<>(tls);
         properties.put(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, Boolean.toString(hasLogin()));

@@ -16,7 +16,7 @@ public interface ZkSession {
 
     /** Is notified of changes of the session, on the session's thread. */
     interface Listener {
-        /** A session has begun. Ephemeral znodes of an earlier one are gone, or soon will be. */
+        /** A session has begun. Ephemeral znodes of an earlier session are gone, or soon will be. */
         void began(ZkHandle handle);
 
         /** The same session is connected again. Calls in flight when the connection was lost have failed. */
@@ -35,15 +35,18 @@ public interface ZkSession {
     /** Removes a listener. Any thread. */
     void removeListener(Listener listener);
 
-    /** The handle of the current session; empty before the first one and between two. Session's thread only. */
+    /**
+     * The handle of the current session; empty before the first session and between sessions. Session's thread only.
+     */
     Optional<ZkHandle> handle();
 
     /** Whether there is a session and it is connected. Session's thread only. */
     boolean isConnected();
 
     /**
-     * Ends the session, as if it had expired, and opens the next one on another server if there is one. For a server that holds the
-     * wrong data. Does nothing where there are no servers to choose from. Session's thread only.
+     * Ends the session, as if it had expired, and opens the next one on another server if there is one. Use it when the
+     * current server holds the wrong data. Does nothing where there are no servers to choose from. Session's thread
+     * only.
      */
     default void leaveServer() {}
 

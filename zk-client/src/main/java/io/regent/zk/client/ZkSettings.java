@@ -22,7 +22,7 @@ public record ZkSettings(
     /** Kafka's default of {@code zookeeper.max.in.flight.requests}. */
     public static final int DEFAULT_MAX_IN_FLIGHT = 10;
 
-    /** Below this, watch events cost less than removing the watches and reading all topics again. */
+    /** Below this number of writes, watch events cost less than removing the watches and reading all topics again. */
     private static final int DEFAULT_MAX_WATCHED_WRITES = 2_000;
 
     /** ZooKeeper rounds a session's expiry up to its next tick, and ticks are 2 or 3 seconds long. */

@@ -21,8 +21,8 @@ import org.apache.zookeeper.common.SecretUtils;
 import org.apache.zookeeper.common.X509Util;
 
 /**
- * Checks a key store or trust store with ZooKeeper's own loaders. ZooKeeper loads it only for a connection, and then merely logs a
- * fault. Reads files; any thread.
+ * Checks a key store or trust store with ZooKeeper's own loaders. ZooKeeper itself loads a store only when a connection
+ * is made, and then merely logs any fault. Reads files; any thread.
  */
 public final class ZkStoreFile {
 
@@ -65,9 +65,10 @@ public final class ZkStoreFile {
     }
 
     /**
-     * Why the store, if it is set, has no key with a certificate that is valid now.
+     * Describes why the store has no key with a currently valid certificate; empty if it has such a key, or if no store
+     * is configured.
      *
-     * @throws ConfigException if it cannot be loaded
+     * @throws ConfigException if the store cannot be loaded
      */
     Optional<ConfigException> keyFault(Instant now) {
         if (!isSet()) {

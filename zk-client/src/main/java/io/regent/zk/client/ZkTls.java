@@ -53,7 +53,8 @@ final class ZkTls {
     private ZkTls() {}
 
     /**
-     * The properties; none without TLS. A key that is not set is taken from ZooKeeper's system property, as in Kafka.
+     * Returns the client's TLS properties, or an empty map if TLS is off. A key that is not set is taken from
+     * ZooKeeper's system property, as in Kafka.
      *
      * @throws ConfigException if a value or a store cannot be used
      */
@@ -79,7 +80,7 @@ final class ZkTls {
             throw new ConfigException(
                     ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET + "=" + socket + ": TLS needs " + NETTY_SOCKET);
         }
-        // The store has to load. Its key matters only if a server asks for a certificate.
+        // Check only that the key store can be loaded. Its key matters only if a server asks for a certificate.
         var unused = store(KEY_STORE, properties).keyFault(Instant.now());
         store(TRUST_STORE, properties).checkCertificates();
         return properties;
@@ -89,7 +90,10 @@ final class ZkTls {
         return new ZkStoreFile(prefix, key -> properties.get(PROPERTIES.getOrDefault(key, key)));
     }
 
-    /** The list without white space, as ZooKeeper needs it. */
+    /**
+     * Checks that this JVM supports each name in the list, and returns the list without white space, as ZooKeeper needs
+     * it.
+     */
     private static String supported(String key, String list, Function<SSLParameters, String[]> known) {
         List<String> names = Splitter.on(',').trimResults().omitEmptyStrings().splitToList(list);
         List<String> unknown = new ArrayList<>(names);

@@ -9,10 +9,10 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.proto.CreateRequest;
 
-/** The ACL of each znode that Regent creates, by Apache Kafka's rules. No other class chooses one. Pure. */
+/** The ACL of each znode that Regent creates, by Apache Kafka's rules. No other class chooses an ACL. Pure. */
 public final class ZnodeAcls {
 
-    /** Consumers that store offsets in ZooKeeper create their own znodes below it. */
+    /** This znode stays open, because consumers that store offsets in ZooKeeper create their own znodes below it. */
     private static final String CONSUMERS = "/consumers";
 
     /** Paths that begin like these hold credentials, encrypted passwords and tokens. */
@@ -32,12 +32,12 @@ public final class ZnodeAcls {
         return SECRET.stream().anyMatch(path::startsWith) ? Ids.CREATOR_ALL_ACL : WORLD_READS;
     }
 
-    /** An operation for {@link ZkHandle#multi}, which gives the znode its ACL. */
+    /** Returns a create operation for {@link ZkHandle#multi}. That method sets the znode's final ACL. */
     public static Op create(String path, byte[] data, CreateMode mode) {
         return Op.create(path, data, of(path, false), mode);
     }
 
-    /** The same operations, of which each create has the ACL of its path under {@code zookeeper.set.acl=true}. */
+    /** Returns the operations with each create given the ACL that its path has under {@code zookeeper.set.acl=true}. */
     static List<Op> secured(List<Op> ops) {
         return ops.stream().map(ZnodeAcls::secured).toList();
     }

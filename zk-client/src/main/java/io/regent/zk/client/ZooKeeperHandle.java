@@ -41,7 +41,7 @@ final class ZooKeeperHandle implements ZkHandle {
         this.thread = thread;
     }
 
-    /** Makes further calls over this client, the first or next one of the session. */
+    /** Sends all further calls over this client, which replaces the session's previous client if there was one. */
     void use(SessionClient client) {
         oneShotWatches = new OneShotWatches(client);
         zooKeeper = client;
@@ -57,7 +57,7 @@ final class ZooKeeperHandle implements ZkHandle {
         return read(path, null);
     }
 
-    /** @param watcher of the next change, if the znode exists; null for none */
+    /** @param watcher is notified of the next change if the znode exists; null to set no watch */
     private CompletableFuture<Optional<Znode>> read(String path, Watcher watcher) {
         CompletableFuture<Optional<Znode>> future = timedCall();
         zooKeeper.getData(
@@ -82,7 +82,9 @@ final class ZooKeeperHandle implements ZkHandle {
         return zooKeeper.servers().isOld() ? readOneByOne(paths, null) : readAtOnce(paths);
     }
 
-    /** One request a znode, and no watch stays behind on a deleted one. */
+    /**
+     * Reads with one-shot watches. They need only one request per znode, and leave no watch behind on a deleted znode.
+     */
     @Override
     public CompletableFuture<List<Optional<Znode>>> readAndWatch(List<String> paths, Watcher watcher) {
         return readOneByOne(paths, watcher);
@@ -188,7 +190,10 @@ final class ZooKeeperHandle implements ZkHandle {
         return future;
     }
 
-    /** Operations before the one that failed have the code 0 (rolled back), those after it an error of their own. */
+    /**
+     * Returns the path of the first operation with an error. The operations before it have the code 0 (rolled back),
+     * and those after it have an error too.
+     */
     private static String failedPath(List<Op> ops, List<OpResult> results) {
         if (results != null) {
             for (int i = 0; i < results.size() && i < ops.size(); i++) {
@@ -281,7 +286,7 @@ final class ZooKeeperHandle implements ZkHandle {
     private <T> CompletableFuture<T> timedCall() {
         long startNs = System.nanoTime();
         return new CompletableFuture<>() {
-            // A dependent stage would run after the caller's own, and count their time too.
+            // Measure here, because a dependent stage would run after the caller's stages and include their time.
             @Override
             public boolean complete(T result) {
                 latenciesMs.accept(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));

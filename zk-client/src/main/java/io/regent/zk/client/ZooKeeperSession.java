@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link ZkSession} over ZooKeeper's own client. The node opens and closes it, from any thread; it ends a session only
- * when it is asked to.
+ * {@link ZkSession} over ZooKeeper's own client. Any thread may open and close it. This class never ends a session on
+ * its own.
  */
 public final class ZooKeeperSession implements ZkSession, AutoCloseable {
 
@@ -31,17 +31,17 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<ZkHandle> firstSession = new CompletableFuture<>();
 
-    /** Only {@link #executeOnNetworkThread} reads it on another thread. */
+    /** Volatile because {@link #executeOnNetworkThread} reads this field outside the session's thread. */
     private volatile SessionKeeper keeper;
 
     /** The session, from its first connection until its expiry. */
     private Optional<ZkHandle> handle = Optional.empty();
 
-    /** The server that was left last because of its data. */
+    /** The server that {@link #leaveServer} left most recently, because it held the wrong data. */
     private Optional<InetSocketAddress> wrongServer = Optional.empty();
 
     private boolean connected;
-    /** Whether the chroot exists, without which listeners could do nothing. */
+    /** Whether listeners are notified. False until the chroot exists, because they could do nothing without it. */
     private boolean ready;
 
     private volatile State state = State.CONNECTING;
@@ -75,7 +75,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         connect(true);
     }
 
-    /** As {@link #connect()}, which creates a missing chroot. */
+    /** As {@link #connect()}, but creates a missing chroot only if {@code createsChroot} is true. */
     public void connect(boolean createsChroot) {
         try {
             requireValid(settings);
@@ -128,14 +128,17 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         this.latenciesMs = latenciesMs;
     }
 
-    /** The states of ZooKeeper's client, by its own names. A lost connection or session is {@code CONNECTING} again. */
+    /**
+     * The connection states, named as in ZooKeeper's client. After the loss of a connection or session, the state is
+     * {@code CONNECTING} again.
+     */
     public enum State {
         CONNECTING,
         CONNECTED,
         CLOSED
     }
 
-    /** Any thread. */
+    /** Returns the connection state. Any thread. */
     public State state() {
         return state;
     }
@@ -176,8 +179,8 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     }
 
     /**
-     * Runs the task on the thread that talks to ZooKeeper, if there is a connection. Nothing is sent while it blocks, so the
-     * session may expire. To be called after {@link #connect}; any thread.
+     * Runs the task on the thread that talks to ZooKeeper, if there is a connection. Nothing is sent while the task
+     * blocks, so the session may expire. To be called after {@link #connect}; any thread.
      */
     public void executeOnNetworkThread(Runnable task) {
         keeper.handle().zooKeeper.executeOnNetworkThread(task);
@@ -214,7 +217,10 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         }
     }
 
-    /** The last client may wait for ZooKeeper's reply. A server that hangs must not keep the node from shutting down. */
+    /**
+     * Ends the last client on another thread, and waits for a limited time. The client may wait for ZooKeeper's reply,
+     * and a server that hangs must not keep the node from shutting down.
+     */
     private void end(Consumer<SessionClient> ending) {
         CompletableFuture<Optional<SessionClient>> last = new CompletableFuture<>();
         thread.execute(() -> last.complete(release()));

@@ -12,8 +12,8 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.auth.ProviderRegistry;
 
 /**
- * A single ZooKeeper server, for the test kit, a container and tests. Unlike Curator's, it can serve TLS only. Its
- * owner starts and closes it.
+ * A single ZooKeeper server, for the test kit, a container and tests. Unlike Curator's test server, it can run with
+ * only a TLS port. Its owner starts and closes it.
  */
 public final class InProcessServer implements AutoCloseable {
 
@@ -32,9 +32,9 @@ public final class InProcessServer implements AutoCloseable {
     }
 
     /**
-     * Blocks until the server serves.
+     * Starts a server on the loopback address, and blocks until it accepts requests.
      *
-     * @param port 0 for any
+     * @param port 0 for any free port
      * @param keys as for {@link ZkServerSecurity#install}; the port uses TLS if they have {@code ssl.keyStore.location}
      * @throws ConfigException naming the key, the file and the fault
      */
@@ -43,7 +43,7 @@ public final class InProcessServer implements AutoCloseable {
         return start(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), data, tickMs, keys);
     }
 
-    /** The same on another address, which must include the loopback address. */
+    /** Starts a server on the given address, which must be the loopback address or a wildcard address. */
     public static synchronized InProcessServer start(
             InetSocketAddress address, Path data, int tickMs, Map<String, String> keys)
             throws IOException, InterruptedException {
@@ -66,7 +66,7 @@ public final class InProcessServer implements AutoCloseable {
             security.close();
             throw e;
         } finally {
-            // ZooKeeper's server sets the JVM's handler.
+            // Restore the JVM's default exception handler, which ZooKeeper's server has replaced.
             Thread.setDefaultUncaughtExceptionHandler(ofCaller);
         }
     }
@@ -84,7 +84,7 @@ public final class InProcessServer implements AutoCloseable {
         return "127.0.0.1:" + port();
     }
 
-    /** Keeps the data, so that another server can continue with it and its sessions. */
+    /** Stops the server and keeps its data, so that another server can continue with the same znodes and sessions. */
     @Override
     public void close() throws IOException {
         try (security) {

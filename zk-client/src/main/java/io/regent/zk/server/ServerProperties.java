@@ -29,7 +29,7 @@ final class ServerProperties {
     private static final String REQUIRE_LOGIN = "sessionRequireClientSASLAuth";
     private static final String PORT_UNIFICATION = "client.portUnification";
 
-    /** How the keys begin that ZooKeeper reads from system properties. */
+    /** The prefixes of the keys that ZooKeeper reads from system properties. */
     private static final List<String> SECURITY_KEYS = List.of(
             "ssl.",
             "sasl.",

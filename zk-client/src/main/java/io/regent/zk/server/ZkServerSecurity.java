@@ -23,7 +23,7 @@ public final class ZkServerSecurity implements AutoCloseable {
 
     public static final String SECURE_PORT = "secureClientPort";
 
-    /** Oldest first. */
+    /** The settings that are currently installed, oldest first. */
     private static final List<ZkServerSecurity> INSTALLED = new ArrayList<>();
 
     /** The system properties as they were before any installation; null for one that was not set. */
@@ -38,7 +38,8 @@ public final class ZkServerSecurity implements AutoCloseable {
     /**
      * Checks the keys and puts them into force. To be called before the server starts. Reads the stores.
      *
-     * @param keys those of a ZooKeeper server's file; the ones that do not concern security are ignored
+     * @param keys the entries of a ZooKeeper server's configuration file; entries that do not concern security are
+     *     ignored
      * @throws ConfigException naming the key, the file and the fault
      */
     public static ZkServerSecurity install(Map<String, String> keys) {
@@ -51,7 +52,7 @@ public final class ZkServerSecurity implements AutoCloseable {
         }
     }
 
-    /** The user's system property, not what another server has installed. */
+    /** Returns the system property as the user has set it, ignoring any value that another server has installed. */
     private static String original(String key) {
         return ORIGINAL.containsKey(key) ? ORIGINAL.get(key) : System.getProperty(ServerProperties.PREFIX + key);
     }

@@ -61,7 +61,7 @@ public final class BrokerNotifications {
     private final boolean membershipChanged;
     private final FollowUps notices;
 
-    /** What was sent to the others in parts, and is not sent again at the end. */
+    /** The metadata that earlier commits have sent to {@link #others}. It is not sent again at the end. */
     private final PartitionSet.Builder announcedMetadata = PartitionSet.builder();
 
     private final SortedMap<Integer, PartitionSet.Builder> announcedReplicas = new TreeMap<>();
@@ -106,7 +106,7 @@ public final class BrokerNotifications {
         return new Parts().build();
     }
 
-    /** The active controller and the live brokers, if one of them changed. */
+    /** Announces the active controller and the live brokers, if either has changed. */
     Announcements controllerAndBrokers() {
         Parts parts = new Parts();
         if (beginsTerm || membershipChanged) {
@@ -115,7 +115,7 @@ public final class BrokerNotifications {
         return parts.build();
     }
 
-    /** What follows from a part of the step: these partitions, and the topics whose deletion begins. */
+    /** The announcements for one part of the step: these partitions, and the topics whose deletion begins. */
     Announcements of(PartitionSet partitions, Collection<String> deletionsBegun) {
         Parts parts = new Parts();
         PartitionSet.Builder metadata = PartitionSet.builder();
@@ -264,7 +264,10 @@ public final class BrokerNotifications {
         return partitions.build();
     }
 
-    /** Everything, to the brokers that have started; after the first step of a term, what was not sent yet, to the others. */
+    /**
+     * The last announcements of the step. Brokers that have started get the complete state. After the first step of a
+     * term, the other brokers get whatever they have not been sent yet.
+     */
     Announcements remaining() {
         Parts parts = new Parts();
         SortedSet<Integer> targets = beginsTerm ? recipients : started;
@@ -344,7 +347,7 @@ public final class BrokerNotifications {
         }
     }
 
-    /** What a broker must lead or follow. */
+    /** The partitions that a broker must lead or follow. */
     private static PartitionSet holdings(ClusterImage image, int broker) {
         PartitionSet.Builder holdings = PartitionSet.builder();
         Set<PartitionId> offline = image.offlineReplicas(broker);
@@ -383,7 +386,7 @@ public final class BrokerNotifications {
     /** Announcements under construction. */
     private final class Parts {
         private final SortedMap<Integer, PartitionSet.Builder> leaderAndIsr = new TreeMap<>();
-        /** Instead of {@code leaderAndIsr}, for brokers that get everything at once. */
+        /** Replaces {@code leaderAndIsr} for brokers that get all their partitions at once. */
         private final SortedMap<Integer, PartitionSet> holdings = new TreeMap<>();
 
         private final PartitionSet.Builder isNew = PartitionSet.builder();

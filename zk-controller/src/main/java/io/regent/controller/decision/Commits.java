@@ -19,15 +19,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Divides a decision into commits: small enough for ZooKeeper, each with what may be announced once it is durable, in an
- * order in which a crash between any two leaves nothing that the next term cannot continue from. Each commit is made when it
- * is taken, so that the first is on its way to ZooKeeper before the last exists. Its results are pure; used for one
+ * Divides a decision into commits. Each commit is small enough for ZooKeeper, and carries what may be announced once it
+ * is durable. Their order lets the next term continue after a crash between any two. Commits are computed on demand, so
+ * that the first is on its way to ZooKeeper before the last exists. The results are pure. An instance is used for one
  * decision, by one thread.
  *
- * <p>The active controller and the live brokers are announced first, as this needs no write. Topics follow, each before its
- * partitions. Partitions that get a new leader go first, because clients cannot write to them until then. Then come the requested
- * reassignments, deleted topics, the known brokers, the cluster-wide znodes, and the admin requests and notifications that are
- * handled. All other announcements follow, and last the throttles and progress of a plan.
+ * <p>The active controller and the live brokers are announced first, as this needs no write. Topics follow, each before
+ * its partitions. Partitions that get a new leader go first, because clients cannot write to them until then. Then come
+ * the requested reassignments, deleted topics, the known brokers, the cluster-wide znodes, and the admin requests and
+ * notifications that are handled. All other announcements follow, and last the throttles and progress of a plan.
  */
 public final class Commits implements Iterator<Commit> {
 
@@ -37,7 +37,7 @@ public final class Commits implements Iterator<Commit> {
      */
     private static final int HANDOVER_PORTIONS = 8;
 
-    /** With fewer partitions, the overhead of a request exceeds the work that it carries. */
+    /** The fewest partitions in a portion. With fewer, the overhead of a request exceeds the work that it carries. */
     private static final int SMALLEST_PORTION = 8;
 
     private final int portion;
@@ -63,7 +63,10 @@ public final class Commits implements Iterator<Commit> {
     private final PartitionSet.Builder partitions = PartitionSet.builder();
     private List<String> deletionsBegun = new ArrayList<>();
 
-    /** @param unregistered the active controller if it is a controller-only node; it gets metadata like one */
+    /**
+     * @param unregistered the id of the active controller if it is a controller-only node, which gets metadata like a
+     *     broker
+     */
     public Commits(Decision decision, OptionalInt unregistered) {
         this.delta = decision.delta();
         this.notifications = new BrokerNotifications(decision, unregistered);
@@ -99,7 +102,10 @@ public final class Commits implements Iterator<Commit> {
                 .iterator();
     }
 
-    /** Whether the decision only replaces leaders that serve until then: in a controlled shutdown, or by preferred replicas. */
+    /**
+     * Whether the decision only replaces leaders that are still serving, as a controlled shutdown or a preferred
+     * election does.
+     */
     private static boolean isHandover(Decision decision) {
         boolean electsPreferred = !decision.changes().isEmpty()
                 && decision.changes().stream().allMatch(change -> change.reason() == Reason.PREFERRED);
@@ -147,7 +153,7 @@ public final class Commits implements Iterator<Commit> {
         }
     }
 
-    /** @param withNewLeader whether to add those that get another leader, or the others */
+    /** @param withNewLeader true to add the partitions whose leader changes, false to add the other partitions */
     private void addPartitions(String name, boolean withNewLeader) {
         Optional<TopicImage> topic = delta.after().topic(name);
         if (topic.isPresent()) {
@@ -157,7 +163,8 @@ public final class Commits implements Iterator<Commit> {
                 int leaderBefore = ZnodeChanges.stateIn(before, number).leader();
                 numbers.set(number, withNewLeader == (topic.get().state(number).leader() != leaderBefore));
             });
-            // One request of a producer has many partitions of a topic: in two portions they would wait twice.
+            // Keep a topic in one portion: a produce request covers many of its partitions, and would otherwise wait
+            // twice.
             reserveInPortion(numbers.cardinality());
             for (int number = numbers.nextSetBit(0); number >= 0; number = numbers.nextSetBit(number + 1)) {
                 List<Write> state = ZnodeChanges.ofPartition(before, topic.get(), number);
@@ -193,7 +200,7 @@ public final class Commits implements Iterator<Commit> {
         }
     }
 
-    /** Adds writes that belong together to the open commit, or begins another where they no longer fit. */
+    /** Adds writes that belong together to the open commit, or begins a new commit if they no longer fit. */
     private void put(List<Write> together) {
         int size = sizeBytes(together);
         closeUnlessRoomFor(together.size(), size);
@@ -201,7 +208,7 @@ public final class Commits implements Iterator<Commit> {
         bytes += size;
     }
 
-    /** The same, with room for the claims of this group in the same commit. */
+    /** As {@link #put}, but also reserves room for this group's claims in the same commit. */
     private void putWithClaims(List<Write> together, PartitionGroup group) {
 
         closeUnlessRoomFor(together.size(), sizeBytes(together));

@@ -11,12 +11,12 @@ import java.util.Optional;
 /**
  * The result of a step.
  *
- * @param delta the image before and after, and what was touched; the image before
- *     includes what the event itself brought from ZooKeeper
+ * @param delta the image before and after, and what was touched; the image before includes what the event itself
+ *     brought from ZooKeeper
  * @param changes each partition whose state changed, and why, in order
- * @param response to an {@link Event.Request}, sent when the delta is durable
+ * @param response the response to an {@link Event.Request}, sent when the delta is durable
  * @param beginsTerm whether this was the first step of a term, after which everything is sent to all brokers
- * @param followUps what follows besides
+ * @param followUps the step's other effects, such as queries and warnings
  */
 public record Decision(
         ClusterDelta delta,

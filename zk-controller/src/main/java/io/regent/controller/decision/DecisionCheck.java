@@ -21,7 +21,7 @@ public final class DecisionCheck {
 
     private DecisionCheck() {}
 
-    /** What is wrong, by partition; empty when the decision is sound. */
+    /** Describes each violation, by partition; empty if the decision is valid. */
     public static SortedMap<PartitionId, String> violations(Decision decision) {
         ClusterDelta delta = decision.delta();
         SortedMap<PartitionId, String> violations = new TreeMap<>();
@@ -40,13 +40,16 @@ public final class DecisionCheck {
         return violations.isEmpty() ? Collections.emptySortedMap() : violations;
     }
 
-    /** False for a new topic of the same name, whose leader epochs start over. A topic may be given its first id. */
+    /**
+     * Whether both are the same topic. False for a new topic of the same name, whose leader epochs start over. A topic
+     * may be given its first id.
+     */
     private static boolean isSame(TopicImage before, TopicImage after) {
         TopicId id = before.id();
         return !id.isPresent() || id.equals(after.id());
     }
 
-    /** Empty when there is none. */
+    /** Describes the partition's violation, or returns an empty string if there is none. */
     private static String violation(Optional<TopicImage> topicBefore, TopicImage topic, int partition) {
         PartitionState before = ZnodeChanges.stateIn(topicBefore, partition);
         PartitionState after = topic.state(partition);
@@ -65,7 +68,8 @@ public final class DecisionCheck {
                                 before,
                                 topicBefore.orElseThrow().assignment(partition).replicas())
                         .isEmpty();
-        // An ISR that another client wrote and none of whose members is a replica stays until a replica may lead.
+        // Accept a violation that existed before the step. Another client may have written an ISR without any replica,
+        // and that ISR stays until a replica may lead.
         return isInherited ? "" : violation;
     }
 

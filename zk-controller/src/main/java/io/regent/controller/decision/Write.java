@@ -24,13 +24,14 @@ public sealed interface Write {
     /** What an operation takes in a multi besides its path and data: header, lengths, version, and the largest ACL. */
     int OVERHEAD_BYTES = 64;
 
-    /** An expected version that every znode has. */
+    /** The expected version that matches any version of a znode. */
     int ANY_VERSION = -1;
 
     /**
-     * Creates a persistent znode that is not there.
+     * Creates a persistent znode, which must not exist.
      *
-     * @param provisionalId of the topic, if this is the znode of one without an id; else {@link TopicId#NONE}
+     * @param provisionalId the topic's provisional id, if this is the znode of a topic without an id; otherwise
+     *     {@link TopicId#NONE}
      */
     record Create(String path, byte[] data, TopicId provisionalId) implements Write {
         public Create(String path, byte[] data) {
@@ -59,7 +60,10 @@ public sealed interface Write {
         }
     }
 
-    /** An empty persistent znode that may be there already; the store drops this from the multi when it is. */
+    /**
+     * Creates an empty persistent znode if it is missing. If the znode exists, the store drops this write from the
+     * multi.
+     */
     record Ensure(String path) implements Write {}
 
     /** Changes nothing. The commit fails unless this znode exists. */
@@ -69,8 +73,8 @@ public sealed interface Write {
     record Delete(String path, int expectedVersion) implements Write {}
 
     /**
-     * Deletes a znode if it is still what was read; the store finds out. If another took its place, that one stays, and is handled
-     * when it is observed.
+     * Deletes a znode if the store finds it unchanged since it was read. A znode that has replaced it stays, and is
+     * handled when it is observed.
      */
     record DeleteIfUnchanged(ReadZnode znode) implements Write {
         @Override
@@ -83,8 +87,9 @@ public sealed interface Write {
     record DeleteTree(String path) implements Write {}
 
     /**
-     * Makes the controller's throttles in {@code /config} equal to these, and notifies the brokers. The store finds out what must change, and
-     * keeps the record of which throttles are the controller's. Alone in its commit.
+     * Makes the controller's throttles in {@code /config} equal to these, and notifies the brokers. The store finds out
+     * what must change, and keeps the record of which throttles are the controller's. This must be the only write of
+     * its commit.
      */
     record SetThrottles(Throttles wanted) implements Write {
         @Override

@@ -32,12 +32,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** What ZooKeeper must hold after a step, topic by topic and partition by partition. Pure. */
+/** Computes the ZooKeeper writes that store the result of a step, topic by topic and partition by partition. Pure. */
 public final class ZnodeChanges {
 
     private ZnodeChanges() {}
 
-    /** What a topic that exists after the step needs before its partitions are written. */
+    /** The writes that must precede those of a topic's partitions. The topic must exist after the step. */
     static List<Write> ofTopic(TopicImage after, ClusterDelta delta) {
         List<Write> writes = new ArrayList<>();
         String name = after.name();
@@ -69,9 +69,9 @@ public final class ZnodeChanges {
     }
 
     /**
-     * What a partition needs that exists after the step.
+     * The writes that store the state of a partition that exists after the step.
      *
-     * @param topicBefore its topic before the step; empty when the step creates it
+     * @param topicBefore the topic before the step; empty if the step creates the topic
      */
     static List<Write> ofPartition(Optional<TopicImage> topicBefore, TopicImage topic, int partition) {
         PartitionState before = stateIn(topicBefore, partition);
@@ -121,7 +121,7 @@ public final class ZnodeChanges {
         return writes;
     }
 
-    /** What {@code /admin/reassign_partitions} must hold; nothing when it holds that already. */
+    /** The write that updates {@code /admin/reassign_partitions}; none if the znode is up to date. */
     static List<Write> ofRequests(ClusterDelta delta) {
         RequestedReassignments before = delta.before().reassignmentZnode();
         RequestedReassignments after = delta.after().reassignmentZnode();
@@ -135,8 +135,8 @@ public final class ZnodeChanges {
     }
 
     /**
-     * The known brokers, with the old entries of the restarted ones. Written first, so that the next term can tell that the states after
-     * it were written by a controller that keeps this record.
+     * Writes the known brokers, but keeps the old entries of the restarted brokers. This write goes first, so that the
+     * next term can tell that the later states come from a controller that records known brokers.
      */
     static List<Write> ofKnownBrokersExcept(Set<Integer> restarted, ClusterDelta delta) {
         KnownBrokers before = delta.before().knownBrokers();
@@ -148,7 +148,10 @@ public final class ZnodeChanges {
         return first.equals(before) ? List.of() : of(first, delta);
     }
 
-    /** The known brokers with the restarted ones. It goes after all states that the restarts change. */
+    /**
+     * Writes the known brokers with the new entries of the restarted brokers. This write follows all states that the
+     * restarts change.
+     */
     static List<Write> ofRestarted(Set<Integer> restarted, ClusterDelta delta) {
         return restarted.isEmpty() ? List.of() : of(delta.after().knownBrokers(), delta);
     }
@@ -159,7 +162,10 @@ public final class ZnodeChanges {
                 : List.of();
     }
 
-    /** What {@code /latest_producer_id_block} and {@code /feature} must hold; nothing where they hold that already. */
+    /**
+     * The writes that update {@code /latest_producer_id_block} and {@code /feature}; none for a znode that is up to
+     * date.
+     */
     static List<Write> ofClusterWideState(ClusterDelta delta) {
         List<Write> writes = new ArrayList<>();
         writes.addAll(ofCopy(
@@ -203,12 +209,18 @@ public final class ZnodeChanges {
         return false;
     }
 
-    /** New former orders of replicas go before the reassignments that they belong to. */
+    /**
+     * Stores the former replica orders that this step has added. They are written before the reassignments that they
+     * belong to.
+     */
     static List<Write> ofFormerOrders(ClusterDelta delta) {
         return ofFormerOrders(delta, delta.before().operations().formerOrders(), allFormerOrders(delta));
     }
 
-    /** An order is dropped only after its cancellation is durable, since the next term may have to repeat that. */
+    /**
+     * The former orders from both before and after the step. An order is dropped only once the cancellation that used
+     * it is durable, since the next term may have to repeat the cancellation.
+     */
     private static SortedMap<PartitionId, Replicas> allFormerOrders(ClusterDelta delta) {
         SortedMap<PartitionId, Replicas> before = delta.before().operations().formerOrders();
         SortedMap<PartitionId, Replicas> after = delta.after().operations().formerOrders();
@@ -232,8 +244,8 @@ public final class ZnodeChanges {
     }
 
     /**
-     * The writes of a plan's step besides its reassignments, each of which may follow only when all before it is durable: progress must not
-     * name a move as throttled or begun that is not.
+     * The writes of a plan's step other than its reassignments. Each may be sent only when all earlier writes are
+     * durable, so that the stored progress never reports a throttle or a reassignment that does not exist.
      */
     static List<Write> ofPlan(Decision decision) {
         Operations operations = decision.image().operations();
@@ -246,7 +258,8 @@ public final class ZnodeChanges {
         if (hasChanged) {
             writes.add(new Write.Put(PlanProgressZnode.PATH, PlanProgressZnode.encode(progress)));
         }
-        // The last term may have ended between these two writes.
+        // Also delete the moves when a term begins: the last term may have stored the progress and ended before the
+        // deletion.
         if (hasChanged || decision.beginsTerm()) {
             operations
                     .head()

@@ -10,11 +10,12 @@ import io.regent.controller.transport.Handshake;
 import io.regent.metadata.Endpoint;
 
 /**
- * Sends heartbeats to the process behind one registration of a peer, to detect that it hangs or is silent. They use one of the open
- * connections and, if that gets no response, a second one made for the purpose. At most one is in flight on each.
+ * Sends heartbeats to the process behind one registration of a peer, to detect that it hangs or is silent. Heartbeats
+ * use one of the open connections and, if there is no response, a second connection made for the purpose. Each
+ * connection has at most one heartbeat in flight.
  *
- * <p>On a secured listener a heartbeat waits for the {@link Handshake}. A peer that hangs during it is silent like any other, but one
- * that rejects this node has responded.
+ * <p>On a secured listener a heartbeat waits for the {@link Handshake}. A peer that hangs during the handshake is
+ * silent like any other, but a peer that rejects this node has responded.
  *
  * <p>Confined to its event loop.
  */
@@ -31,7 +32,7 @@ final class Heartbeat {
         void respondsAgain();
     }
 
-    /** How often in a timeout a second connection is tried while it is refused. */
+    /** How many times per timeout the second connection is tried while the peer refuses it. */
     private static final int SECOND_TRIES_PER_TIMEOUT = 4;
 
     private final EventLoop loop;
@@ -71,7 +72,7 @@ final class Heartbeat {
         this.listener = listener;
     }
 
-    /** A connection was made. Heartbeats use the first that is open. */
+    /** A connection was made. Heartbeats use the first connection that is open. */
     void connected(Channel made) {
         if (watched != null) {
             return;
@@ -112,13 +113,16 @@ final class Heartbeat {
         closeSecond();
     }
 
-    /** Takes over what is known about the peer's previous registration, until this one responds. */
+    /**
+     * Inherits the silence of the peer's previous registration. The silence lasts until the peer responds under its new
+     * registration.
+     */
     void continueFrom(Heartbeat previous) {
         silent = previous.silent;
         accepts = previous.accepts;
     }
 
-    /** Does what is due by now. Called regularly. */
+    /** Sends the heartbeats that are due, and reports timeouts. Called regularly. */
     void tick(long nowMs) {
         if (presumedDead && watched == null) {
             return;
@@ -146,12 +150,15 @@ final class Heartbeat {
         boolean onSecond = second != null && Handshake.takeProgress(second);
         if (onWatched || (onSecond && (watched == null || !Handshake.isComplete(watched)))) {
             state = state.resumed(nowMs);
-            // If the peer stops now, a new second connection has to show it.
+            // Allow a new second connection at once, to detect a peer that stops after this step.
             secondTriedMs = nowMs - timeouts.shortestMs();
         }
     }
 
-    /** After an outage, a new connection works much sooner than one whose packets were lost. */
+    /**
+     * Whether to replace the second connection now. After an outage, a new connection works much sooner than one whose
+     * packets were lost.
+     */
     private boolean isSecondDue(long nowMs, long timeoutMs) {
         return nowMs - secondTriedMs >= (second == null ? timeoutMs / SECOND_TRIES_PER_TIMEOUT : timeoutMs);
     }
@@ -182,7 +189,7 @@ final class Heartbeat {
         return accepts;
     }
 
-    /** The state of an open connection, by the responses on it. */
+    /** The state of an open connection, judged by the responses to its heartbeats. */
     ConnectionState connectionState(long nowMs) {
         if (timeouts.areOff()) {
             return ConnectionState.CONNECTED;
@@ -200,7 +207,7 @@ final class Heartbeat {
 
     private static void sendRequest(Channel channel) {
         Handshake.renewIfDue(channel);
-        // If this fails, the connection closes, which is handled.
+        // A failed write closes the connection, and the close listener handles that.
         var unused = channel.writeAndFlush(HeartbeatFrame.request());
     }
 

@@ -28,8 +28,8 @@ final class PeerConnections {
     private static final int CONNECTIONS = 2;
 
     /**
-     * A refusal comes at once, so anything slower counts as no response. After 2 seconds some kernels give up by themselves, which would
-     * look like a refusal.
+     * The timeout for connecting. A refusal comes at once, so anything slower counts as no response. After 2 seconds
+     * some kernels give up by themselves, which would look like a refusal.
      */
     private static final int CONNECT_TIMEOUT_MS = 1_500;
 
@@ -37,15 +37,15 @@ final class PeerConnections {
     private static final long SHORT_LIVED_MS = 500;
 
     /**
-     * A dying process may accept another connection, since its listener is closed after its connections; so after a short-lived one
-     * the next follows at once. A live server with too many connections also closes them right away, so after this many in a row
-     * the attempts become rare.
+     * The most short-lived connections in a row that are retried at once. A quick retry is needed because a dying
+     * process closes its listener after its connections, and may accept one more. The limit is needed because a live
+     * server with too many connections also closes new ones right away.
      */
     private static final int MAX_SHORT_LIVED = 5;
 
     /**
-     * A broker may register a moment before it listens. For this long a suspected peer with a new registration is tried at short
-     * intervals, since it is not live until it responds.
+     * How long a suspected peer with a new registration is tried at short intervals. A broker may register a moment
+     * before it listens, and is not live until it responds.
      */
     private static final long EAGER_MS = 10_000;
 
@@ -83,20 +83,25 @@ final class PeerConnections {
 
     /** How many connections in a row closed because TLS or the login failed. */
     private int rejections;
-    /** What was reported about the peer since it last responded. One that hangs may die as well. */
+    /**
+     * What was reported about the peer since it last responded. The flags are separate, because a peer that hangs may
+     * also die.
+     */
     private boolean reportedDead;
 
     private boolean reportedHung;
     private boolean reportedSilent;
 
-    /** Whether an earlier registration was reported dead, and this one has not responded yet. */
+    /**
+     * Whether an earlier registration was reported dead, and the peer has not responded under its new registration yet.
+     */
     private boolean inherited;
 
     private long eagerUntilMs = Long.MIN_VALUE;
     private boolean lastAttemptFailed;
     private boolean closed;
 
-    /** @param timeouts of heartbeats, which are sent if {@link #tick} is called */
+    /** @param timeouts the timeouts of heartbeats, which are sent if {@link #tick} is called */
     PeerConnections(
             EventLoop loop,
             BrokerRegistration peer,
@@ -139,7 +144,10 @@ final class PeerConnections {
         }
     }
 
-    /** Takes over the verdicts on the peer's previous registration, until this one responds. Called before {@link #open}. */
+    /**
+     * Takes over the verdicts on the peer's previous registration, which last until the peer responds. Called before
+     * {@link #open}.
+     */
     void continueFrom(PeerConnections previous) {
         inherited = previous.isDead();
         if (inherited) {

@@ -1,23 +1,25 @@
 package io.regent.controller.detect;
 
 /**
- * Decides from the state of the connections to a peer whether its process is dead, and when to connect again. Immutable and pure.
+ * Decides from the state of the connections to a peer whether its process is dead, and when to connect again. Immutable
+ * and pure.
  *
- * <p>When a process dies, its kernel closes all its connections at once and refuses new ones. So a peer is dead if all open
- * connections closed at once and then two attempts in a row were refused. Connections that close one after the other were closed by
- * a healthy broker for being idle; a refusal then comes from something in between, such as a firewall. A peer that was never
- * reached, or does not respond at all, is not reported here: {@link Heartbeat} or its ZooKeeper session decides.
+ * <p>When a process dies, its kernel closes all its connections at once and refuses new ones. So a peer is dead if all
+ * open connections closed at once and then two attempts in a row were refused. Connections that close one after the
+ * other were closed by a healthy broker for being idle; a refusal then comes from something in between, such as a
+ * firewall. A peer that was never reached, or does not respond at all, is not reported here: {@link Heartbeat} or its
+ * ZooKeeper session decides.
  *
  * @param open how many connections are open
- * @param closedMs when one closed last
+ * @param closedMs when a connection last closed
  * @param closedTogether whether all open connections closed at once
  * @param refusals how many attempts in a row were refused
  */
 record SocketEvidence(int open, long closedMs, boolean closedTogether, int refusals) {
 
     /**
-     * One refusal may come while a process restarts in place or a listener is bound again; a second one, {@link #SECOND_TRY_MS}
-     * later, does not.
+     * The number of refusals that proves a death. A process that restarts in place or binds its listener again may
+     * cause one refusal, but not a second refusal {@link #SECOND_TRY_MS} later.
      */
     static final int REFUSALS_IF_DEAD = 2;
 
@@ -27,7 +29,10 @@ record SocketEvidence(int open, long closedMs, boolean closedTogether, int refus
     /** The interval between attempts to connect to a peer that cannot be reached. */
     static final long RETRY_MS = 1_000;
 
-    /** The longest time in which a kernel closes the files and connections of a dead process that had very many. */
+    /**
+     * The longest time that a kernel needs to close all files and connections of a dead process, even if there are very
+     * many.
+     */
     static final long ONE_MOMENT_MS = 1_000;
 
     /**
@@ -49,7 +54,7 @@ record SocketEvidence(int open, long closedMs, boolean closedTogether, int refus
     /**
      * An established connection closed, at either end.
      *
-     * @param ageMs how long it was open; a young one was not closed for being idle
+     * @param ageMs how long the connection was open. A young connection cannot have been closed for being idle
      */
     SocketEvidence closed(long ageMs, long nowMs) {
         boolean wasLast = open == 1;

@@ -49,7 +49,7 @@ public final class SocketPeerWatch implements PeerWatch {
     private final Suspects suspects = new Suspects();
     private final Map<Integer, ConnectionState> contacts = new ConcurrentHashMap<>();
     private final DeathReportLimit limit = new DeathReportLimit();
-    /** The peers whose silence is beyond the limit of reports. */
+    /** The silent peers that are not reported, because they have exceeded the {@link DeathReportLimit}. */
     private final Set<Integer> unreported = new HashSet<>();
 
     private Silence reportedSilence = Silence.NONE;
@@ -124,7 +124,8 @@ public final class SocketPeerWatch implements PeerWatch {
         Optional<Endpoint> endpoint = connector.endpoint(peer);
         if (endpoint.isEmpty()) {
             contacts.put(peer.id(), ConnectionState.FAILED);
-            // No response can ever end the verdict, so the session decides.
+            // Without an endpoint no response can ever end the suspicion, so end it now and let the ZooKeeper session
+            // decide.
             previous.filter(PeerConnections::isDead)
                     .ifPresent(dead -> listener.accept(new Revived(peer.id(), peer.epoch())));
             return;
@@ -243,7 +244,7 @@ public final class SocketPeerWatch implements PeerWatch {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    /** Runs the task on the thread that watches the peers. It notices nothing while the task blocks. */
+    /** Runs the task on the thread that watches the peers. No failure is detected while the task blocks. */
     public void executeOnNetworkThread(Runnable task) {
         loop.execute(task);
     }

@@ -1,2 +1,8 @@
-/** Detects dead processes by their sockets, in milliseconds instead of a session timeout. Only reports them. */
+/**
+ * This package detects dead processes by their connections, and silent processes by heartbeats, long before their
+ * ZooKeeper sessions expire. It only reports them; the controller's loop decides what follows.
+ *
+ * <p>Begin with {@code SocketPeerWatch}. {@code SocketEvidence} decides whether closed connections prove a death, and
+ * {@code Heartbeat} detects silence.
+ */
 package io.regent.controller.detect;

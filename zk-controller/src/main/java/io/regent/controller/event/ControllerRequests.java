@@ -28,12 +28,12 @@ public final class ControllerRequests {
     /**
      * A topic to create.
      *
-     * @param partitions how many, or {@link #DEFAULT} for the node's default
-     * @param replicationFactor how many replicas each, or {@link #DEFAULT} for the node's default
+     * @param partitions the number of partitions, or {@link #DEFAULT} for the node's default
+     * @param replicationFactor the number of replicas per partition, or {@link #DEFAULT} for the node's default
      * @param assignments the replicas by partition where the client places them itself; else empty
      * @param config the overrides of its configuration
      * @param configOutcome the result of validating the overrides, for which the core lacks Kafka's configuration keys
-     * @param random chosen outside of the core, which knows no randomness
+     * @param random the values that are chosen outside of the core, which knows no randomness
      */
     public record NewTopic(
             String name,
@@ -77,7 +77,7 @@ public final class ControllerRequests {
         }
     }
 
-    /** A topic that is named by its name, or where that is empty by its id. */
+    /** Identifies a topic by its name, or by its id if the name is empty. */
     public record TopicRef(String name, TopicId id) {
 
         public static TopicRef of(String name) {
@@ -109,32 +109,35 @@ public final class ControllerRequests {
     /**
      * Elect leaders. The response is {@link ControllerResponse.LeadersElected}.
      *
-     * @param partitions which, as the client named them, whether they exist or not; empty for all of the cluster
+     * @param partitions the partitions that the client named, whether they exist or not; empty for all partitions
      */
     public record ElectLeaders(ElectionType type, Optional<SortedSet<PartitionId>> partitions)
             implements Event.Request {}
 
     /**
-     * Move partitions to other replicas, or cancel that (KIP-455). The response is {@link ControllerResponse.ReassignmentsAltered}.
+     * Move partitions to other replicas, or cancel that (KIP-455). The response is
+     * {@link ControllerResponse.ReassignmentsAltered}.
      *
-     * @param targets by partition, the replicas it shall have as the client wrote them, or empty to cancel
+     * @param targets the target replicas of each partition as the client sent them; empty to cancel that partition's
+     *     reassignment
      */
     public record AlterReassignments(SortedMap<PartitionId, Optional<Replicas>> targets) implements Event.Request {}
 
     /**
      * Which partitions are being reassigned (KIP-455). The response is {@link ControllerResponse.ReassignmentsListed}.
      *
-     * @param partitions which to look at, as the client named them, whether they exist or not; empty for all of the
-     *     cluster
+     * @param partitions the partitions that the client named, whether they exist or not; empty for all partitions
      */
     public record ListReassignments(Optional<SortedSet<PartitionId>> partitions) implements Event.Request {}
 
     /**
-     * A leader changes the ISR of partitions it leads (KIP-497). The response is {@link ControllerResponse.PartitionsAltered}.
+     * A leader changes the ISR of partitions it leads (KIP-497). The response is
+     * {@link ControllerResponse.PartitionsAltered}.
      *
      * @param brokerId the leader's id
      * @param brokerEpoch its broker epoch
-     * @param isVersion0 whether it is AlterIsr, as brokers send it with an inter-broker protocol from 2.7 to 3.1
+     * @param isVersion0 whether the request is AlterIsr, which brokers send with an inter-broker protocol from 2.7 to
+     *     3.1
      */
     public record AlterPartition(int brokerId, long brokerEpoch, List<PartitionChange> partitions, boolean isVersion0)
             implements Event.Request {
@@ -149,15 +152,15 @@ public final class ControllerRequests {
     }
 
     /**
-     * What a leader wants of one partition.
+     * The change that a leader requests for one partition.
      *
-     * @param topic by name up to version 1 of the request, by id from version 2 on
-     * @param leaderEpoch the leader epoch it leads in
-     * @param partitionEpoch the version of the state znode it knows
-     * @param isr the ISR it wants, by broker id
-     * @param recovery whether it has recovered from an unclean election
-     * @param brokerEpochs by broker id, the broker epochs of the ISR's members (KIP-903), as far as it knows them: from
-     *     version 3 on
+     * @param topic named up to version 1 of the request, and identified by its id from version 2 on
+     * @param leaderEpoch the leader's current epoch
+     * @param partitionEpoch the version of the state znode that the leader knows
+     * @param isr the requested ISR
+     * @param recovery whether the leader has recovered from an unclean election
+     * @param brokerEpochs the broker epochs that the leader knows for members of the ISR (KIP-903), by broker id; sent
+     *     from version 3 on
      */
     public record PartitionChange(
             TopicRef topic,

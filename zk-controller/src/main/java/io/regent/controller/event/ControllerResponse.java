@@ -48,7 +48,7 @@ public sealed interface ControllerResponse {
     /**
      * The result of AlterPartition.
      *
-     * @param outcome of the whole request; when it is not OK there are no partitions
+     * @param outcome the outcome of the whole request; when it is not OK there are no partitions
      * @param partitions one result per partition, in the order of the request
      */
     record PartitionsAltered(Outcome outcome, List<AlteredPartition> partitions) implements ControllerResponse {}
@@ -64,7 +64,7 @@ public sealed interface ControllerResponse {
     /** A block of producer ids; {@link ProducerIdBlock#NONE} when refused. */
     record ProducerIdsAllocated(Outcome outcome, ProducerIdBlock block) implements ControllerResponse {}
 
-    /** The partitions, replicated elsewhere too, that the broker still leads. */
+    /** The result of a controlled shutdown request, with the replicated partitions that the broker still leads. */
     record ShutdownProgress(Outcome outcome, PartitionSet remaining) implements ControllerResponse {}
 
     /** One result per feature. Disabling continues afterwards. */

@@ -38,7 +38,7 @@ public sealed interface Event {
      * replaces the image.
      *
      * @param newIds a provisional id, chosen at the edge, for each topic that lacks an id
-     * @param protocol the lowest of the live brokers; empty unless each has reported its own
+     * @param protocol the lowest protocol level of the live brokers; empty unless all have reported their level
      */
     record ClusterLoaded(
             ClusterImage loaded,
@@ -52,7 +52,7 @@ public sealed interface Event {
             this(loaded, newIds, StoredHistory.NONE, Optional.of(ProtocolLevel.NEWEST));
         }
 
-        /** The same, when all topics have ids. */
+        /** The beginning of a term without history, in a cluster whose topics all have ids. */
         public ClusterLoaded(ClusterImage loaded) {
             this(loaded, Collections.emptySortedMap());
         }
@@ -63,9 +63,9 @@ public sealed interface Event {
      * that still wait.
      *
      * @param brokers the live brokers
-     * @param suspected the ids of those that a failure detector holds dead while their ZooKeeper session lasts; that may
-     *     turn out to be wrong. All other brokers are gone
-     * @param suspectedRegistrations those of the suspected brokers that still have one
+     * @param suspected the ids of the brokers that a failure detector has declared dead while their ZooKeeper session
+     *     lasts; that may turn out to be wrong. All other brokers are gone
+     * @param suspectedRegistrations the registrations of suspected brokers, unless they were removed
      * @param unreachable see {@link ClusterImage#unreachable}
      */
     record BrokersObserved(
@@ -88,8 +88,9 @@ public sealed interface Event {
     }
 
     /**
-     * The children of {@code /admin/delete_topics}, all of them, from one reading. The store sends one after each change
-     * of them, also when it was this term that made it: a finished deletion is forgotten when its marker is seen gone.
+     * All children of {@code /admin/delete_topics}, from one read. The store sends this event after every change,
+     * including this term's own changes, because a finished deletion is forgotten only when its marker is seen to be
+     * gone.
      */
     record DeletionsObserved(Set<String> topics) implements Event {
         public DeletionsObserved {
@@ -98,8 +99,8 @@ public sealed interface Event {
     }
 
     /**
-     * What {@code /admin/reassign_partitions} holds, from one reading: sent after each change of it, also when this
-     * term made it.
+     * What {@code /admin/reassign_partitions} holds. The store sends this event after every change, including this
+     * term's own changes.
      *
      * @param orders {@link RequestedReassignments#NONE} when there is no such znode, or it is invalid
      */
@@ -136,7 +137,7 @@ public sealed interface Event {
      *     {@link TopicId#NONE}, as where the znode is invalid and must not be written
      */
     record ObservedTopic(String name, TopicId idBefore, Optional<TopicImage> found, TopicId newId) {
-        /** Whether there is a znode, but an invalid one. */
+        /** Whether the topic's znode exists but cannot be parsed. */
         public boolean isUnreadable() {
             return found.isPresent() && !found.get().id().isPresent() && !newId.isPresent();
         }
@@ -186,7 +187,7 @@ public sealed interface Event {
     /**
      * A broker responded to a {@code BrokerQuery.LogEnds}, for all of its partitions or for some.
      *
-     * @param number that of the query
+     * @param number the number of the query
      */
     record LogEndsReceived(int brokerId, long brokerEpoch, long number, SortedMap<PartitionId, LogEnd> ends)
             implements Event {
@@ -246,7 +247,7 @@ public sealed interface Event {
     }
 
     /**
-     * The overrides under {@code /config/topics} of those topics of which they have changed since the last observation.
+     * The new overrides of each topic whose znode under {@code /config/topics} has changed since the last observation.
      */
     record TopicConfigsObserved(SortedMap<String, Map<String, String>> overrides) implements Event {
         @Override
@@ -258,7 +259,7 @@ public sealed interface Event {
     /**
      * What {@code /config/brokers} holds.
      *
-     * @param config for this node: its own entries over those for all brokers
+     * @param config this node's configuration, in which its own entries override those for all brokers
      */
     record BrokerConfigObserved(Map<String, String> config, MinIsrOverrides minIsr) implements Event {}
 
@@ -287,7 +288,8 @@ public sealed interface Event {
     record HandoverDue() implements Event {}
 
     /**
-     * It is time for the next step of a plan. The last one is durable, and brokers have had time to learn its throttles.
+     * It is time for the next step of a plan. The previous step is durable, and brokers have had time to learn its
+     * throttles.
      *
      * @param moves all moves of the plan with this id; none if they cannot be read
      * @param number counts the steps of this term from 0. The first step throttles prepared moves again, and each step

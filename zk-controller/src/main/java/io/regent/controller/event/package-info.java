@@ -1,2 +1,6 @@
-/** What the pure core reacts to: events and requests, with the responses to the requests. */
+/**
+ * This package defines what the controller's pure core reacts to: events, and requests with their responses.
+ *
+ * <p>Begin with {@code Event}, then read {@code ControllerRequests} and {@code ControllerResponse}.
+ */
 package io.regent.controller.event;

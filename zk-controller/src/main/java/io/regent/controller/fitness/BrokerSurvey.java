@@ -33,10 +33,10 @@ public record BrokerSurvey(
     /** The version of Produce that came with Kafka 3.7, the first release that caps {@code min.insync.replicas} at the number of replicas. */
     public static final int PRODUCE_VERSION_WITH_CAPPED_MIN_ISR = 10;
 
-    /** Both ends are included. */
+    /** A range of request versions, including both ends. */
     public record VersionRange(int min, int max) {}
 
-    /** @param detail for the operator */
+    /** @param detail a description for the operator */
     public record Failure(Cause cause, String detail) {}
 
     public enum Cause {

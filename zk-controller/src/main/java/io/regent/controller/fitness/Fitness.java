@@ -35,12 +35,15 @@ public final class Fitness {
     public static final KafkaVersion OLDEST_CONTROLLED = new KafkaVersion(2, 4);
     public static final KafkaVersion OLDEST_BESIDE_BROKER = new KafkaVersion(3, 0);
 
-    /** A broker does not report its release, so it is recognized by a request version that came with it. */
+    /** A broker does not report its release, so it is recognized by a request version that the release introduced. */
     private static final int LEADER_AND_ISR_OF_2_4 = 4;
 
     private static final int LIST_OFFSETS_OF_3_0 = 7;
 
-    /** Errors about what Regent does not support. A controller of Apache Kafka serves such a broker, and all others too. */
+    /**
+     * The codes of errors about brokers that Regent does not support. Apache Kafka's controller can serve those brokers
+     * as well as all others.
+     */
     private static final Set<String> UNSUPPORTED = Set.of(KRAFT_MIGRATION, BROKER_TOO_OLD, PROTOCOL_TOO_OLD);
 
     /** Errors that say that this node and a broker do not match, but not which of them is misconfigured. */
@@ -51,7 +54,7 @@ public final class Fitness {
      * The node that is judged.
      *
      * @param listeners its advertised listeners; empty if unknown
-     * @param principal as which the brokers know it; empty if unknown
+     * @param principal the principal under which the brokers know the node; empty if unknown
      */
     public record Node(
             int id,
@@ -95,13 +98,13 @@ public final class Fitness {
     }
 
     /**
-     * The finding for which the node should give up {@code /controller}, and let others go first when it is vacant. Any error is a
-     * reason not to take it from a working controller.
+     * The finding for which the node should give up {@code /controller}, and let others go first in an election. A
+     * lesser error only keeps the node from replacing a working controller.
      *
-     * <p>A mismatch is this node's fault if it concerns its own broker, or more than half of the brokers. Otherwise it is more likely the
-     * fault of those brokers, and giving way would hand {@code /controller} to one of them.
+     * <p>A mismatch is this node's fault if it concerns its own broker, or more than half of the brokers. Otherwise it
+     * is more likely the fault of those brokers, and giving way would hand {@code /controller} to one of them.
      *
-     * @param brokers how many are registered, this node's own included
+     * @param brokers the number of registered brokers, this node's own included
      */
     public static Optional<Finding> disqualification(int nodeId, List<Finding> findings, int brokers) {
         List<Finding> mismatches = findings.stream()

@@ -12,20 +12,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What healing needs to know of an image. While it stays equal, so does the outcome of planning, apart from sizes. Immutable.
+ * The facts of an image that healing depends on. As long as they do not change, planning gives the same result, except
+ * for changes in size. Immutable.
  *
  * @param live all live brokers
- * @param liveHosts how many of them have replicas
- * @param dead the brokers with offline replicas, and the dead ones that the open plan waits for. A live one has a failed log directory
+ * @param liveHosts how many live brokers have replicas
+ * @param dead the brokers with offline replicas, and the dead brokers that the open plan waits for. A live broker in
+ *     this map has a failed log directory
  */
 public record Damage(Set<Integer> live, int liveHosts, SortedMap<Integer, Loss> dead) {
     /**
-     * @param epoch of the broker's last registration; 0 if no controller has recorded one
-     * @param digest changes with the assignments of its partitions, and with whether they have a live leader
+     * @param epoch the epoch of the broker's last registration; 0 if no controller has recorded it
+     * @param digest a hash of the assignments of the affected partitions, and of whether each has a live leader
      */
     public record Loss(long epoch, int replicas, int digest) {}
 
-    /** Visits only the topics of brokers with offline replicas. */
+    /** Finds the damage in an image. Only the topics of brokers with offline replicas are visited. */
     public static Damage of(ClusterImage image) {
         SortedMap<Integer, Loss> dead = new TreeMap<>();
         int liveHosts = 0;

@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides, for one moment, who is dead since when, who is due, and why the others are not. Pure.
+ * Decides which brokers are dead and since when, which of them are due for healing now, and why the others are not.
+ * Pure.
  *
  * @param lastPlan the cluster's last plan, whether or not it has ended
  * @param before the stored report
@@ -29,28 +30,37 @@ public record HealingDecision(
         HealingReport before,
         int controllerEpoch,
         long nowMs) {
-    /** How long after a death or an election nothing is planned, so that the failover has the processors. */
+    /**
+     * How long after a death or an election nothing is planned, so that planning does not compete with the failover for
+     * CPU.
+     */
     public static final long SETTLE_MS = 3_000;
 
     /** The least time until a plan that was cancelled, or moved nothing, is tried again: enough for an operator to act. */
     static final long RETRY_MS = 30 * 60_000;
 
-    /** After an outage of many brokers, the last ones get this long to start too, or their delay if that is shorter. */
+    /**
+     * After an outage of many brokers, how long the remaining brokers get to start before they are healed. The healing
+     * delay applies instead if it is shorter.
+     */
     static final long OUTAGE_GRACE_MS = 5 * 60_000;
 
-    /** How often the report is written while a broker is dead, as proof that a controller watches it. */
+    /** How often the report is written while a broker is dead, as proof that a controller is watching that broker. */
     static final long CONFIRM_MS = 5_000;
 
-    /** Longer than elections in quick succession take. */
+    /**
+     * The age up to which a stored report is trusted although other terms have passed since. It is longer than a quick
+     * series of elections.
+     */
     static final long MAX_UNWATCHED_MS = 3 * CONFIRM_MS;
 
     /**
-     * @param report without an estimate. The brokers that are {@link Verdict#DUE} get a plan
+     * @param report the new report, without an estimate. The brokers that are {@link Verdict#DUE} get a plan
      * @param toPlan the brokers for which a plan should be computed, to run or to report
      * @param cancelReason why the open healing plan must be cancelled
      */
     public record Outcome(HealingReport report, SortedSet<Integer> toPlan, Optional<String> cancelReason) {
-        /** Whether the plan for {@link #toPlan} is to run, and to replace the open one if there is one. */
+        /** Whether the plan for {@link #toPlan} is to run, and to replace any open plan. */
         public boolean isDue() {
             return !toPlan.isEmpty()
                     && report.brokers(Verdict.DUE, Verdict.HEALING).containsAll(toPlan);
@@ -101,7 +111,8 @@ public record HealingDecision(
         long dueMs = Math.max(sinceMs + SETTLE_MS, LongMath.saturatedAdd(delayFromMs, settings.delayMs()));
         boolean isPostponed = hasFailed
                 || known.filter(broker -> broker.verdict() == Verdict.POSTPONED).isPresent();
-        // A plan does not empty a broker with a failed directory, so only the report says that it covers one.
+        // A plan does not list a broker with a failed directory as emptied, so only the report shows that the plan
+        // covers that broker.
         boolean isInPlan = runningHealing()
                 .filter(plan -> isDirectory ? wasHealing : plan.emptied().contains(id))
                 .isPresent();
@@ -115,7 +126,10 @@ public record HealingDecision(
                 isDirectory);
     }
 
-    /** Apache Kafka's controller records no broker epochs, so a broker may have been back unnoticed during its term. */
+    /**
+     * Whether Regent's controllers have watched the brokers since the stored report. Apache Kafka's controller records
+     * no broker epochs, so a broker may have been back unnoticed during its term.
+     */
     private boolean wasWatched() {
         return controllerEpoch <= before.controllerEpoch() + 1 || nowMs - before.checkedMs() <= MAX_UNWATCHED_MS;
     }
@@ -130,7 +144,9 @@ public record HealingDecision(
         return known.delayFromMs();
     }
 
-    /** Whether the plan that was healing is cancelled, has moved nothing, or is replaced, so that its outcome is unknown. */
+    /**
+     * Whether the healing plan was cancelled, has ended without moving anything, or was replaced by an operator's plan.
+     */
     private boolean hasPlanFailed() {
         return lastPlan.filter(
                         plan -> plan.origin() == PlanHead.Origin.HEALING && plan.command() != PlanHead.Command.CANCEL)
@@ -157,7 +173,10 @@ public record HealingDecision(
         return settings.enabled() ? Verdict.DUE : Verdict.DISABLED;
     }
 
-    /** The limit guards against an outage or a cut network. A failed directory is neither, since its own broker reports it. */
+    /**
+     * Whether too many brokers are dead to heal them. The limit guards against an outage or a network partition. A
+     * failed directory does not count, since its own broker reports it.
+     */
     private boolean areTooManyDead() {
         long dead = damage.dead().keySet().stream()
                 .filter(id -> !damage.live().contains(id))
@@ -203,7 +222,7 @@ public record HealingDecision(
                 && damage.dead().get(id).epoch() != before.dead().get(id).epoch();
     }
 
-    /** The brokers that are due; if there are none, those that will be. */
+    /** The brokers to plan for: those that are due, or if none is due yet, those that will become due. */
     private SortedSet<Integer> toPlan(HealingReport report) {
         if (report.dead().values().stream().anyMatch(broker -> nowMs < broker.sinceMs() + SETTLE_MS)) {
             return new TreeSet<>();

@@ -28,12 +28,12 @@ import java.util.TreeMap;
 
 /** Computes the plans of healing, and their summaries. Pure functions. */
 public final class HealingPlans {
-    /** Keeps the znode of the report small. */
+    /** The most problems in an estimate. The limit keeps the report's znode small. */
     private static final int MAX_PROBLEMS = 10;
 
     private HealingPlans() {}
 
-    /** Those of the open plan's unsettled moves that a plan which replaces it takes over. */
+    /** Returns the unsettled moves of the open plan that a replacing plan takes over. */
     public static List<Move> inherited(List<Move> unsettled, ClusterImage image) {
         Set<PlanHead.Risk> accepted =
                 image.operations().openPlan().map(PlanHead::accepted).orElse(Set.of());
@@ -50,10 +50,11 @@ public final class HealingPlans {
     }
 
     /**
-     * Replaces the offline replicas of these brokers, and no others: those that are dead too are absent, and live ones that are drained keep
-     * their replicas.
+     * Proposes moves that replace the offline replicas of these brokers only. Other dead brokers count as absent, and
+     * live brokers that are drained keep their replicas.
      *
-     * @param inherited moves that count as made. The result has those of them that need a new target
+     * @param inherited moves that are treated as already made. The proposal includes such a move only if it needs a new
+     *     target
      */
     public static Proposal propose(
             ClusterImage image, Map<Integer, BrokerDisks> disks, Set<Integer> brokers, List<Move> inherited) {
@@ -64,7 +65,10 @@ public final class HealingPlans {
         return Planner.plan(layout, Goal.HEAL);
     }
 
-    /** A broker refuses a partition that it has had in a failed directory, even after that replica was replaced. */
+    /**
+     * Marks each partition as offline on the brokers that have had it in a failed directory. Such a broker refuses the
+     * partition even after its replica was replaced.
+     */
     private static Layout withFormerReplicas(Layout layout, ClusterImage image) {
         Replicas damaged = Replicas.of(List.copyOf(image.brokers().keySet()))
                 .filter(id -> !image.offlineReplicas(id).isEmpty());
@@ -85,7 +89,10 @@ public final class HealingPlans {
                 brokers, proposal.moves().size(), proposal.copies(), proposal.bytes(), problems);
     }
 
-    /** The plan with the proposed moves and the other inherited ones. It replaces the open plan of the image, if there is one. */
+    /**
+     * Builds a plan of the proposed moves and the remaining inherited moves. The plan replaces any open plan of the
+     * image.
+     */
     public static Plan plan(
             ClusterImage image,
             Proposal proposal,
@@ -106,7 +113,8 @@ public final class HealingPlans {
                 PlanHead.Command.RUN,
                 OptionalLong.of(settings.bytesPerSecond()),
                 PlanHead.DEFAULT_MOVES_PER_BROKER,
-                // Without this override, inherited moves would be skipped. The others only make moves wait.
+                // Inherit only this accepted risk, without which inherited moves would be skipped. The other risks only
+                // make moves wait.
                 Sets.intersection(
                         replaced.map(PlanHead::accepted).orElse(Set.of()), Set.of(PlanHead.Risk.REFUSED_WRITES)),
                 replaced.flatMap(

@@ -1,4 +1,4 @@
 package io.regent.controller.healing;
 
-/** The keys {@code regent.healing.*}. Immutable. */
+/** The values of the keys {@code regent.healing.*}. Immutable. */
 public record HealingSettings(boolean enabled, long delayMs, int maxDeadBrokers, long bytesPerSecond) {}

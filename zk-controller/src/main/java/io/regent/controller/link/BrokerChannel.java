@@ -38,13 +38,19 @@ final class BrokerChannel {
     /** The delay in milliseconds between attempts to reach a broker. */
     static final ExponentialBackoff BACKOFF = new ExponentialBackoff(50, 2, 1_000, 0);
 
-    /** Registering the metrics takes time that a takeover should not wait for. */
+    /**
+     * The delay before the channel's metrics are registered. Registering takes time that a takeover should not wait
+     * for.
+     */
     private static final long METRICS_AFTER_MS = 1_000;
 
     /** How many times in a row this node's own broker waits {@link #YIELD_MS} for the other brokers. */
     static final int MAX_YIELDS = 100;
 
-    /** Longer than the time between the announcements of two commits of one decision. */
+    /**
+     * How long this node's own broker waits for the others at a time. It exceeds the interval between the announcements
+     * of two commits of one decision.
+     */
     static final long YIELD_MS = 20;
 
     /**
@@ -89,14 +95,14 @@ final class BrokerChannel {
     /** Whether the last response refused the whole request. A new connection then does not count as a success. */
     private boolean isRefused;
 
-    /** Used by the controller's loop only. */
+    /** Whether the broker is suspected. Used by the controller's loop only. */
     private boolean isSuspected;
 
     private boolean wasSuspected;
 
     /** How many of the term's {@link DeletedTopics} were queued here or confirmed by the broker before. */
     private long deletionsQueued;
-    /** How many of them the broker has when it has processed the request in flight. */
+    /** How many of the term's {@link DeletedTopics} the broker knows once it has processed the request in flight. */
     private long deletionsSent;
 
     private int yields;
@@ -164,7 +170,10 @@ final class BrokerChannel {
         return wasSuspected;
     }
 
-    /** A suspected broker is not waited for. One that is live again is connected to without waiting for the back-off. */
+    /**
+     * Sets whether the broker is suspected. The term does not wait for a suspected broker. When the suspicion ends, the
+     * channel reconnects without a back-off.
+     */
     void setSuspected(boolean suspected) {
         if (suspected == isSuspected) {
             return;
@@ -202,7 +211,9 @@ final class BrokerChannel {
         });
     }
 
-    /** The content of the registration changed. If the address did, everything unsent goes to the new one. */
+    /**
+     * Updates the content of the registration. If the address has changed, all unsent requests go to the new address.
+     */
     void registered(BrokerRegistration now, Optional<Endpoint> at) {
         broker = now;
         eventLoop.execute(() -> {
@@ -272,7 +283,10 @@ final class BrokerChannel {
         });
     }
 
-    /** Includes the deletions that were announced while the broker had another registration, or none. */
+    /**
+     * Queues the topic deletions that the broker lacks, including those announced while it had another registration or
+     * none.
+     */
     private void queueDeletions(long upTo) {
         DeletedTopics deleted = shared.deletedTopics();
         deleted.between(Math.max(deletionsQueued, deleted.confirmedBy(brokerId)), upTo)
@@ -280,7 +294,7 @@ final class BrokerChannel {
         deletionsQueued = upTo;
     }
 
-    /** The leaders of these new partitions serve them. */
+    /** Releases the metadata of these new partitions, because their leaders now serve them. */
     void served(PartitionSet partitions) {
         eventLoop.execute(() -> release(partitions));
     }
@@ -302,7 +316,10 @@ final class BrokerChannel {
         });
     }
 
-    /** Counts all announcements to this broker as acknowledged: either they are, or no response can be expected. */
+    /**
+     * Counts all announcements to this broker as acknowledged. Called when the broker has responded to all, or when no
+     * response can be expected.
+     */
     private void allAcknowledged() {
         shared.done(unacknowledged);
         unacknowledged = 0;
@@ -345,7 +362,10 @@ final class BrokerChannel {
         }
     }
 
-    /** Only the first of a series of failures is logged. A node that cannot reach itself has a warning of its own, with the cure. */
+    /**
+     * Schedules the next attempt to connect. Only the first of a series of failures is logged above DEBUG. A node that
+     * cannot reach itself gets a separate warning elsewhere, which names the remedy.
+     */
     private void connectLater(Endpoint at, String reason) {
         Level level = failures > 0 ? Level.DEBUG : isOwn() && !isRefused ? Level.INFO : Level.WARN;
         long delayMs = BACKOFF.backoff(failures++);
@@ -365,7 +385,10 @@ final class BrokerChannel {
         });
     }
 
-    /** Before the first request, since that would give the broker metadata. Repeated on the next connection if this one is lost. */
+    /**
+     * Asks whether the broker has any metadata. The check precedes the first request, which would give the broker
+     * metadata. It is repeated if the connection is lost.
+     */
     private void checkWhetherBrokerHasState() {
         BrokerConnection over = connection;
         var unused = over.knowsBrokers().thenAccept(knows -> {
@@ -379,7 +402,9 @@ final class BrokerChannel {
         });
     }
 
-    /** Starts to send over a new connection, first the request that was in flight on the last one. */
+    /**
+     * Starts to send over a new connection, beginning with the request that was in flight on the previous connection.
+     */
     private void begin() {
         ready = true;
         if (inFlight != null) {
@@ -407,8 +432,9 @@ final class BrokerChannel {
     }
 
     /**
-     * Whether metadata waits until the other brokers have theirs. This node's own broker gets a large amount of metadata last: it
-     * would compete with the controller for processors, and it knows most of it from the last term.
+     * Whether metadata waits until the other brokers have theirs. This node's own broker gets a large amount of
+     * metadata last: it would compete with the controller for processors, and already has most of the metadata from the
+     * last term.
      */
     private boolean yieldsToOthers() {
         return isOwn() && outbox.hasMuchMetadata();
@@ -466,7 +492,8 @@ final class BrokerChannel {
             return Optional.of("the broker at this address has a broker epoch newer than " + broker.epoch());
         }
         if (error == Errors.UNKNOWN_SERVER_ERROR && failures < MAX_REPEATS && isBeforeKafka26()) {
-            // Up to 2.5.0, a broker that has just registered again responds so until it has learned its new epoch.
+            // Up to 2.5.0, a broker that has just registered again returns this error until it has learned its new
+            // epoch.
             return Optional.of("it responds with " + error.name() + ", and may not know its broker epoch yet");
         }
         if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {

@@ -65,13 +65,13 @@ public final class BrokerChannels implements BrokerLink {
     private TermContext context;
     /** Whether the first decision of the term is completely announced. */
     private boolean isSettled;
-    /** Whether the term has its first live brokers. One that registers after that has just started. */
+    /** Whether the term has its first live brokers. A broker that registers after that has just started. */
     private boolean hasBrokers;
 
     /** The registrations that the next {@link #setLiveBrokers} keeps or opens channels to, besides the live ones. */
     private List<BrokerRegistration> suspected = List.of();
 
-    /** Channels over Netty. */
+    /** Creates channels that connect over Netty. */
     public BrokerChannels(LinkSettings settings, Connector connector) {
         this(settings, connector, new NettyTransport(settings, connector));
     }
@@ -167,7 +167,7 @@ public final class BrokerChannels implements BrokerLink {
                 }));
     }
 
-    /** Whether it is the same registration, perhaps with other contents. */
+    /** Whether both are the same registration, even if its content has changed. */
     private static boolean isSame(BrokerRegistration known, BrokerRegistration wanted) {
         return wanted != null && known.epoch() == wanted.epoch();
     }
@@ -262,7 +262,8 @@ public final class BrokerChannels implements BrokerLink {
         TermContext current = context;
         PartitionSet unserved = unserved(announcements);
         long deletions = current.deletedTopics().record(announcements);
-        // Counts as pending itself until every channel has its part; otherwise AllAcknowledged could come too early.
+        // Count the distribution itself as pending until every channel has its part, or AllAcknowledged could come too
+        // early.
         current.add();
         synchronized (distributing) {
             addressed.stream()
@@ -270,7 +271,7 @@ public final class BrokerChannels implements BrokerLink {
                     .filter(channel -> channel != null && isMeant(channel, announcements.image()))
                     .forEach(channel -> {
                         if (isSettled && announcements.complete().contains(channel.brokerId())) {
-                            // It may have registered while the first decision was still being written.
+                            // The broker may have registered while the first decision was still being written.
                             channel.hasStarted();
                         }
                         channel.announce(announcements, unserved, deletions);
@@ -281,9 +282,9 @@ public final class BrokerChannels implements BrokerLink {
     }
 
     /**
-     * Whether the broker still has the registration that the decision was based on. A broker that has restarted since may have lost
-     * replicas; the next decision sends it everything. The image has no epoch of a suspected broker, but a registration that was never
-     * suspected is a later one.
+     * Whether the broker still has the registration that the decision was based on. A broker that has restarted since
+     * may have lost replicas; the next decision sends it everything. If the decision saw the broker as suspected, a
+     * channel that was never suspected must belong to a later registration.
      */
     private static boolean isMeant(BrokerChannel channel, ClusterImage decidedOn) {
         return decidedOn
@@ -340,13 +341,17 @@ public final class BrokerChannels implements BrokerLink {
 
     /** The leaders of these new partitions serve them, so all other brokers may get their metadata. Any thread. */
     private void served(PartitionSet partitions) {
-        // Not while an announcement is being distributed: a channel that gets it later would miss this, and wait.
+        // Wait until any announcement is distributed. A channel that got its part afterwards would miss this release
+        // and keep waiting.
         synchronized (distributing) {
             channels.values().forEach(channel -> channel.served(partitions));
         }
     }
 
-    /** Runs the task on every thread that sends requests to brokers. None is sent while it blocks. Any thread. */
+    /**
+     * Runs the task on every thread that sends requests to brokers. No request is sent while the task blocks. Any
+     * thread.
+     */
     public void executeOnNetworkThreads(Runnable task) {
         transport.executeOnEveryLoop(task);
     }

@@ -38,7 +38,10 @@ final class ControlRequestBuilder {
 
     private static final int ID_BYTES = 4;
 
-    /** The ISR, the replicas, and those among them that are offline, or that a reassignment adds or removes. */
+    /**
+     * The number of id lists per partition: the ISR, the replicas, and the replicas that are offline, being added or
+     * being removed.
+     */
     private static final int LISTS = 3;
 
     private static final long NO_BROKER_EPOCH = -1;
@@ -62,7 +65,7 @@ final class ControlRequestBuilder {
     /**
      * A LeaderAndIsr request.
      *
-     * @param version one of those from 4 on
+     * @param version 4 or later
      */
     Body leaderAndIsr(Outbox.Batch.LeaderAndIsr batch, long brokerEpoch, short version) {
         TopicSerializer topics = new TopicSerializer(new LeaderAndIsrFormat(version), batch.topics());
@@ -96,7 +99,7 @@ final class ControlRequestBuilder {
     /**
      * The part of an UpdateMetadata request that is the same for all brokers. It follows {@link #metadataHead}.
      *
-     * @param version one of those from 6 on
+     * @param version 6 or later
      */
     ByteBuffer metadataTail(Outbox.Batch.UpdateMetadata batch, short version) {
         return TopicsBody.tail(
@@ -152,7 +155,8 @@ final class ControlRequestBuilder {
     /**
      * A StopReplica request.
      *
-     * @param version one of those from 2 on. Before {@link #FIRST_STOP_REPLICA_WITH_STATES}, all replicas must have the same delete flag
+     * @param version 2 or later. Before {@link #FIRST_STOP_REPLICA_WITH_STATES}, all replicas must have the same delete
+     *     flag
      */
     Body stopReplicas(Outbox.Batch.StopReplicas batch, long brokerEpoch, short version) {
         StopReplicaRequestData request = new StopReplicaRequestData()

@@ -13,23 +13,28 @@ import java.util.stream.Stream;
 
 /**
  * Queues what is to be sent to one registration of a broker, and decides the order of the requests, by the rules in
- * {@code docs/design/decisions/order-of-requests.md}. Keeps only the newest state of each partition, so its size is bounded by their number.
+ * {@code docs/design/decisions/order-of-requests.md}. Keeps only the newest state of each partition, so its size is
+ * bounded by the number of partitions.
  *
- * <p>LeaderAndIsr, UpdateMetadata and StopReplica alternate, so that a long series of one does not block the others. But a LeaderAndIsr
- * waits for the metadata that the broker needs to apply it. It is split only if the broker could not accept it whole, because a Kafka
- * broker takes its first LeaderAndIsr for the complete list of its replicas. Used by one thread.
+ * <p>LeaderAndIsr, UpdateMetadata and StopReplica alternate, so that a long series of one kind does not block the
+ * others. But a LeaderAndIsr waits for the metadata that the broker needs to apply it. A LeaderAndIsr is split only if
+ * the broker could not accept it whole, because a Kafka broker takes its first LeaderAndIsr for the complete list of
+ * its replicas. Used by one thread.
  */
 final class Outbox {
 
     /** The size limit of an UpdateMetadata, so that applying it does not keep a broker from other work for long. */
     static final int METADATA_BYTES = 400 * 1024;
 
-    /** The metadata of this many partitions without a quiet period in between is more than everyday changes cause. */
+    /**
+     * The number of partitions at which the metadata since the last quiet period counts as much. Everyday changes stay
+     * below it.
+     */
     static final int MUCH_METADATA = 2_000;
 
     /**
-     * LeaderAndIsr waits for at most this many UpdateMetadata that emptied the queue, since new partitions may arrive faster than a
-     * broker responds.
+     * The most UpdateMetadata requests that a LeaderAndIsr waits for, not counting full-size requests. Without a limit
+     * it could wait forever, since new partitions may arrive faster than a broker responds.
      */
     static final int MAX_BEFORE_LEADER_AND_ISR = 10;
 
@@ -78,7 +83,10 @@ final class Outbox {
                 return parted(stops, half -> new StopReplicas(image, half));
             }
 
-            /** One batch of the replicas that are only stopped and one of those that are deleted, if there are any. */
+            /**
+             * Splits the batch into the replicas that are only stopped and the replicas that are deleted. An empty part
+             * is omitted.
+             */
             List<StopReplicas> byDeleteFlag() {
                 return Stream.of(false, true)
                         .map(delete -> stops.stream()
@@ -120,7 +128,7 @@ final class Outbox {
     private final int brokerId;
     private final int maxBytes;
     private final PendingStates leaderAndIsr = new PendingStates();
-    /** Partitions that are new here are unknown to the broker. */
+    /** The metadata to send. A partition that is marked as new here is unknown to the broker. */
     private final PendingStates metadata = new PendingStates();
 
     /** The metadata of deleted topics. It is kept apart, since a new topic of the same name may have fewer partitions. */
@@ -162,7 +170,10 @@ final class Outbox {
         }
     }
 
-    /** The first LeaderAndIsr must name all replicas that the metadata gives the broker, even those to be stopped right after it. */
+    /**
+     * Whether a broker that has just started still waits for its first LeaderAndIsr. That request must name all
+     * replicas that the metadata gives the broker, even those to be stopped right after it.
+     */
     private boolean isStarting() {
         return brokerHasNoState && !hasServed && !leaderAndIsr.isEmpty();
     }
@@ -177,9 +188,9 @@ final class Outbox {
     }
 
     /**
-     * The same.
+     * Queues this broker's part of an announcement, and holds back some of its metadata.
      *
-     * @param unserved partitions whose metadata waits for {@link #served}, or until it is replaced
+     * @param unserved the partitions whose metadata waits until {@link #served} is called or a newer state replaces it
      */
     void add(Announcements announcements, PartitionSet unserved) {
         if (isEmpty()) {
@@ -213,7 +224,10 @@ final class Outbox {
         }
     }
 
-    /** Queues the metadata of those partitions whose topics are being deleted in the image, instead of what waits for them. */
+    /**
+     * Queues the deletion of those partitions whose topics are being deleted in the image. The deletion replaces any
+     * metadata that is queued for them.
+     */
     void addDeletions(ClusterImage image, PartitionSet partitions) {
         PartitionSet.Builder builder = PartitionSet.builder();
         image.deletions().keySet().forEach(name -> builder.addAll(name, partitions.numbersOf(name)));
@@ -226,14 +240,17 @@ final class Outbox {
         return !deletions.isEmpty();
     }
 
-    /** Discards deletions beyond {@link DeletedTopics#MAX_PARTITIONS}: they alone grow with the time for which a broker is away. */
+    /**
+     * Discards deletions beyond {@link DeletedTopics#MAX_PARTITIONS}. Deletions are the only part of the queue that
+     * keeps growing while a broker is away.
+     */
     void limitDeletions() {
         while (deletions.size() > DeletedTopics.MAX_PARTITIONS) {
             deletions.take(METADATA_BYTES);
         }
     }
 
-    /** The leaders of these new partitions serve them: their metadata may be sent. */
+    /** Releases the metadata of these new partitions, because their leaders now serve them. */
     void served(PartitionSet partitions) {
         metadata.release(partitions);
     }
@@ -341,7 +358,10 @@ final class Outbox {
         return taken.isEmpty() && !brokersChanged ? Optional.empty() : Optional.of(metadata(taken));
     }
 
-    /** Takes deletions, and then other metadata up to the size limit, unless that could name a topic before its deletion has arrived. */
+    /**
+     * Takes deletions, and fills the request with other metadata up to the size limit. The other metadata waits if it
+     * could name a new topic before the broker has learned of the old topic's deletion.
+     */
     private List<TopicStates> afterDeletions(IntFunction<List<TopicStates>> other) {
         List<TopicStates> taken = new ArrayList<>(deletions.take(metadataBytes()));
         if (deletions.isEmpty() && taken.stream().noneMatch(deleted -> metadata.hasTopic(deleted.name()))) {

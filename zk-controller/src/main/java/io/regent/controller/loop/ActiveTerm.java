@@ -42,7 +42,10 @@ final class ActiveTerm {
 
     private static final Logger LOG = LoggerFactory.getLogger(ActiveTerm.class);
 
-    /** More client requests than this are refused, as a client does better to retry than to wait behind so many others. */
+    /**
+     * The most client requests that may wait. Further requests are refused, as a client does better to retry than to
+     * wait behind so many.
+     */
     static final int MAX_WAITING_REQUESTS = 10_000;
 
     /** The store gets a hint before a decision on this many partitions is written. */
@@ -87,7 +90,7 @@ final class ActiveTerm {
     /**
      * An event that waits for its decision.
      *
-     * @param request the number of the client request that it is, or {@link #NO_REQUEST}
+     * @param request the request's number if the event is a client request, otherwise {@link #NO_REQUEST}
      */
     private record Waiting(Event event, long request, long sinceMs) {}
 
@@ -131,9 +134,9 @@ final class ActiveTerm {
     /**
      * Starts to decide, beginning with the loaded cluster.
      *
-     * @param loadedImage the stored one, without its suspected brokers among the live ones
+     * @param loadedImage the stored image, in which suspected brokers no longer count as live
      * @param producerIdFloor producer ids below this may have been handed out in an earlier term of this node
-     * @param protocol the lowest of the live brokers; empty unless each has reported its own
+     * @param protocol the lowest protocol level of the live brokers; empty unless all have reported their level
      */
     void begin(
             ClusterImage loadedImage,
@@ -144,7 +147,7 @@ final class ActiveTerm {
                 loadedImage.edit().raiseProducerIdFloor(producerIdFloor).image(), protocol);
         registrations.putAll(stored.image().brokers());
         loaded = true;
-        // So that the connections are made while the first decision is taken and written.
+        // Set the brokers now, so that the connections are made while the first decision is taken and written.
         setBrokers(first.loaded());
         waiting.addFirst(new Waiting(first, NO_REQUEST, ports.timers().nowMs()));
     }
@@ -219,7 +222,7 @@ final class ActiveTerm {
             commits.writeNext();
             isDecided = !commits.hasMore();
         } else if (waiting.isEmpty() || stateChangeLog.isFull()) {
-            // Its time is counted with the next event.
+            // The time for writing the log is counted with the next event.
             stateChangeLog.writeSome();
         } else {
             decide();
@@ -267,8 +270,8 @@ final class ActiveTerm {
     }
 
     /**
-     * Has the core decide. Where that fails, so does the client's request, and for good: sent to the next controller, it would
-     * end that one's term, too.
+     * Lets the core decide on an event. If the core fails, the client's request fails with an error that is not
+     * retried, because the same request would also end the next controller's term.
      *
      * @throws InvalidDecisionException when the decision breaks an invariant
      */
@@ -314,8 +317,9 @@ final class ActiveTerm {
     }
 
     /**
-     * Whether the client will not retry. A leader does not request an ISR again that was refused, for example for a topic that this
-     * controller does not know. So before such a response the term must be confirmed: a replaced controller could give a wrong one.
+     * Whether the response is a refusal that the client will not retry. A leader does not repeat a refused ISR change,
+     * for example for a topic that this controller does not know. The term must be confirmed before such a response,
+     * because a controller that has been replaced could refuse wrongly.
      */
     private static boolean isFinalRefusal(ControllerResponse response) {
         return response instanceof ControllerResponse.PartitionsAltered altered
@@ -351,9 +355,9 @@ final class ActiveTerm {
     }
 
     /**
-     * A broker refused a request because it has seen a higher controller epoch. Either this term is over, or the broker is wrong:
-     * anybody who can connect can send it a made-up epoch, and ZooKeeper may have been restored from a backup with a lower one. A
-     * commit finds out, and ends the term if it is over.
+     * A broker refused a request because it has seen a higher controller epoch. Either this term is over, or the broker
+     * is wrong: anybody who can connect can send the broker a made-up epoch, and ZooKeeper may have been restored from
+     * a backup with a lower epoch. An empty commit finds out which, and ends the term if it is over.
      *
      * @param ifBrokerIsWrong called if the term is current; once for each broker
      */

@@ -12,8 +12,50 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when this node runs for controller: at once, later, or in place of another controller. Tracks which node holds
- * {@code /controller}. Used by the loop only. It has no part in the term that it wins.
+ * Decides when this node runs for controller, and tracks which node holds {@code /controller}. It has no part in the
+ * term that follows a won election; see {@link ControllerLoop}. Used by the loop only.
+ *
+ * <p>A node that has a session but no term is in one of four states. <i>Waiting</i> for the next election and
+ * <i>Running</i> in an election are both {@link Phase#CANDIDATE}. <i>Following</i> another node, and <i>Abstaining</i>
+ * because the witnesses report this node as silent, are both {@link Phase#FOLLOWING}. In the transitions below, "run"
+ * means {@link #runForController}, which is also the first action in each session:
+ *
+ * <pre>
+ * Run leads to
+ *   Following   if the node lacks the controller role
+ *   Abstaining  if the node is reported as silent
+ *   Waiting     if it misses most brokers or is disqualified, to give others a head start
+ *   Running     otherwise
+ *
+ * Waiting to
+ *   Running     when the head start is over (Abstaining if reported by then)
+ *   run         when a back-off is over, or /controller_epoch is read again
+ *
+ * Running to
+ *   a term      when the election is won
+ *   Following   when the election is lost
+ *   Waiting     when the election fails, with a growing back-off
+ *
+ * Following to
+ *   run         when /controller is vacant, or is left over from this node
+ *   Running     when the controller is found dead or silent
+ *   Running     when this node is preferred and the controller is not
+ *
+ * Abstaining to
+ *   run         when the witnesses' verdict ends, or /controller is vacant
+ * </pre>
+ *
+ * <p>These invariants hold:
+ *
+ * <ul>
+ *   <li>A node that lacks the controller role or is reported as silent never starts an election. If it finds the
+ *       controller dead, it only deletes {@code /controller}, as a disqualified node does.
+ *   <li>Being unfit delays a node's election for a vacant {@code /controller}, but does not prevent it. A poor
+ *       controller is better than none.
+ *   <li>Only a preferred node replaces a working controller. It must reach half of the brokers and have no errors in
+ *       its fitness, and {@link PreferredTakeover} limits how often it tries.
+ *   <li>The holder that this class tracks may be out of date. ZooKeeper alone decides an election.
+ * </ul>
  */
 final class Candidate {
 
@@ -24,16 +66,24 @@ final class Candidate {
     /** How long a silent node that has won an election may keep {@code /controller}. It limits the rate of elections. */
     static final long SILENT_WINNER_MS = 1_000;
 
-    /** Long enough for another node to notice that {@code /controller} is gone and create it. */
+    /**
+     * The first delay after a failure. It is long enough for another node to notice that {@code /controller} is gone
+     * and create it.
+     */
     static final long FIRST_BACKOFF_MS = 50;
 
-    /** Bounds how long a cluster stays without a controller after the cause of the failures has gone. */
+    /**
+     * The longest delay after a failure. It bounds how long a cluster stays without a controller once the cause has
+     * gone.
+     */
     static final long MAX_BACKOFF_MS = 5_000;
 
     /** After this time without a failure the back-off starts over. */
     private static final long BACKOFF_RESET_MS = 30_000;
 
-    /** Keeps a node whose terms or elections fail from spinning, and lets a healthy one be elected. */
+    /**
+     * The delays after failed terms or elections. They keep this node from spinning, and let a healthy node be elected.
+     */
     private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(FIRST_BACKOFF_MS, 2, MAX_BACKOFF_MS, 0);
 
     private final NodeSettings settings;
@@ -47,7 +97,10 @@ final class Candidate {
     private final BrokerReachability reachability;
     private final NodeFitness fitness;
 
-    /** The node that {@code /controller} names; empty if it cannot be parsed. Meaningless while it is vacant. */
+    /**
+     * The node that {@code /controller} names; empty if the znode cannot be parsed. Meaningless while {@link #vacant}
+     * is true.
+     */
     private OptionalInt owner = OptionalInt.empty();
     /** Whether {@code /controller} does not exist. */
     private boolean vacant = true;
@@ -55,7 +108,7 @@ final class Candidate {
     private long failures;
     private long lastFailureMs;
 
-    /** Whether this node has left out an election because the witnesses report it. */
+    /** Whether this node has skipped an election because the witnesses report it as silent. */
     private boolean abstained;
 
     private boolean reachabilityCheckPending;
@@ -170,8 +223,8 @@ final class Candidate {
         timeline.follows(winner);
         phase.enter(Phase.FOLLOWING);
         if (winner.isPresent() && winner.getAsInt() == settings.nodeId()) {
-            // Left over from an earlier session of this node (KAFKA-13407). The store deletes it once the node id is
-            // surely ours.
+            // The znode is left over from an earlier session of this node (KAFKA-13407). The store deletes it once the
+            // node id is surely ours.
             phase.after(nextBackoffMs(), this::runForController);
         } else {
             failures = 0;
@@ -184,7 +237,10 @@ final class Candidate {
         }
     }
 
-    /** Winning an election does not clear the witnesses' reports. Regent's nodes resign by themselves, but Apache Kafka's do not. */
+    /**
+     * Replaces the controller after a delay if it is reported as silent. Winning an election does not clear the
+     * witnesses' reports. Regent's nodes resign by themselves, but Apache Kafka's do not.
+     */
     private void replaceLaterIfSilent(int epoch) {
         controllerId().ifPresent(id -> {
             if (silentNodes.verdict(id).isPresent()) {
@@ -226,7 +282,10 @@ final class Candidate {
         takeOverIfPreferred();
     }
 
-    /** A takeover that fails ends like any other election, after which this is checked again. */
+    /**
+     * Takes {@code /controller} over if this node is preferred and the controller is not. A failed takeover ends like
+     * any other election, after which this check runs again.
+     */
     void takeOverIfPreferred() {
         if (!phase.is(Phase.FOLLOWING)
                 || vacant
@@ -241,7 +300,7 @@ final class Candidate {
             return;
         }
         if (unfit) {
-            // Checked again after the next survey or registration.
+            // This check runs again after the next survey or registration.
             return;
         }
         long nowMs = ports.timers().nowMs();
@@ -254,7 +313,10 @@ final class Candidate {
         }
     }
 
-    /** The connections to the brokers and their surveys are still being made, or cannot be made. */
+    /**
+     * Repeats the check for a takeover later, because connections to the brokers or their surveys are pending or
+     * failing.
+     */
     private void checkReachabilityAgain() {
         if (reachability.missesMost() && !unreachabilityLogged) {
             unreachabilityLogged = true;
@@ -270,7 +332,8 @@ final class Candidate {
     }
 
     /**
-     * Replaces the dead node if it is the controller. A node that may not run for controller, or should let others go first, only deletes {@code /controller}.
+     * Replaces the dead node if it is the controller. If this node may not run for controller, or should let others go
+     * first, it only deletes {@code /controller}.
      *
      * @param epoch the highest controller epoch known
      */
@@ -295,7 +358,7 @@ final class Candidate {
         }
     }
 
-    /** Whether that node is the controller, and this one is in no election. */
+    /** Whether the dead node is the controller, and this node is following it and not running in an election. */
     boolean isFollowed(PeerWatch.Dead dead) {
         return phase.is(Phase.FOLLOWING) && controllerId().equals(OptionalInt.of(dead.brokerId()));
     }

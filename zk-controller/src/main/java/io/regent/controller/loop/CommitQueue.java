@@ -32,16 +32,22 @@ final class CommitQueue {
      */
     static final int MAX_WAITING = 256;
 
-    /** The same for their writes. The store is fully busy with ten full commits sent and as many ready. */
+    /**
+     * When this many writes are not durable, no further event is decided on. The store is fully busy with ten full
+     * commits sent and as many ready.
+     */
     static final int MAX_WAITING_WRITES = 24 * WriteLimits.MAX_COMMIT_WRITES;
 
     /**
-     * When all partitions that lost their leader have a new one, those that lost a follower are delayed by this fraction of the time
-     * that it took, to leave the processors to announcing the new leaders.
+     * Sets the pause between the partitions that lost their leader and those that only lost a follower: the time taken
+     * by the former, divided by this number. The pause leaves the CPU to announcing the new leaders.
      */
     private static final int PAUSE_DIVISOR = 16;
 
-    /** About what brokers need for a small portion. All other events wait for the pauses of a decision. */
+    /**
+     * The pause after each portion of a handover, about the time that brokers need to apply a small portion. All other
+     * events wait during the pauses of a decision.
+     */
     static final long PORTION_PAUSE_MS = 50;
 
     private final Term term;
@@ -118,7 +124,7 @@ final class CommitQueue {
     }
 
     /**
-     * Adds the commits of a decision, to be written one by one by {@link #writeNext}. Only when {@link #hasMore} is false.
+     * Adds the commits of a decision, to be written one by one by {@link #writeNext}. {@link #hasMore} must be false.
      *
      * @param afterAll whether to write them only after everything before them is durable
      * @param thenDurable receives the number of commits when they and everything before them are durable
@@ -145,7 +151,7 @@ final class CommitQueue {
             if (!entry.durable) {
                 store.commit(term, entry.ticket, commit.writes());
             }
-            // Before the next commit is computed, so that announcements leave as early as possible.
+            // Release before the next commit is computed, so that announcements leave as early as possible.
             release();
             pauseMs = pauseAfter(commit);
             afterAllBefore = pauseMs.isPresent()
@@ -160,8 +166,8 @@ final class CommitQueue {
     }
 
     /**
-     * Verifies that the term is current before anything added later is released. Writes verify it by themselves, but a response
-     * without writes could otherwise come from a replaced controller that does not know it yet.
+     * Verifies that the term is current before anything added later is released. Writes verify it by themselves, but a
+     * response without writes could otherwise come from a controller that does not know yet that it was replaced.
      */
     void confirmTerm(Runnable thenDo) {
         Entry entry = new Entry(nextTicket++, thenDo, 0, false);

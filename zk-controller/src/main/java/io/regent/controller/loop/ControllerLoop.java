@@ -20,15 +20,67 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the controller of one node: takes part in elections, and while this node is the active controller, has the core decide on
- * one event after the other.
+ * Runs the controller of one node. The loop takes part in elections, and while this node is the active controller, it
+ * lets the core decide on one event after another.
  *
- * <p>It has no thread and no clock of its own. The owner calls {@link #turn}, from one thread at a time; input may arrive on any
- * thread. It never blocks, and never writes or announces anything in a term that it has given up.
+ * <p>The loop has no thread and no clock of its own. Input may arrive on any thread, and waits in an inbox until the
+ * owner calls {@link #turn}, from one thread at a time. A turn never blocks.
  *
- * <p>Any unexpected event (a commit that was refused or whose outcome is unknown, another owner of {@code /controller}, an exception
- * from the core) ends the term: the node resigns, drops its image, and runs for controller again after a delay. If only the image
- * was wrong, it starts the next term at once and keeps {@code /controller}.
+ * <p>The loop is in one {@link Phase} at a time, and starts in {@code NO_SESSION}. These are the transitions:
+ *
+ * <pre>
+ * NO_SESSION to
+ *   CANDIDATE   when a ZooKeeper session starts
+ *
+ * CANDIDATE to
+ *   ELECTED     when the election is won
+ *   FOLLOWING   when the election is lost
+ *   CANDIDATE   when the election fails
+ *
+ * FOLLOWING to
+ *   CANDIDATE   when /controller is vacant, or this node is to replace its holder
+ *
+ * ELECTED to
+ *   ACTIVE      when the cluster is loaded
+ *   CANDIDATE   when loading fails, or the term ends for one of the reasons below
+ *
+ * ACTIVE to
+ *   CANDIDATE   when the term ends for one of the reasons below
+ *
+ * Any phase except CLOSED to
+ *   NO_SESSION  when the session expires
+ *   CLOSED      when the node shuts down, or a KRaft controller takes over
+ * </pre>
+ *
+ * <p>{@link Candidate} decides when an election starts. A node that never runs for controller, or that the witnesses
+ * report as silent, enters {@code FOLLOWING} instead of starting one.
+ *
+ * <p>While the session lasts, a term ends in one of these ways:
+ *
+ * <ul>
+ *   <li>The node renews the term if only its image or its epoch is wrong: a commit has collided with another client's
+ *       write, the store reports a stale image, or most brokers know a higher controller epoch. The node keeps
+ *       {@code /controller} and starts the next term at once. Beyond {@link #MAX_RENEWALS} it resigns instead.
+ *   <li>The node resigns and runs again after a back-off if a commit fails or has an unknown outcome, if another client
+ *       changes {@code /controller} or {@code /controller_epoch}, if a decision is invalid, or if an exception is
+ *       thrown.
+ *   <li>The node resigns and lets other nodes go first if it cannot reach or serve the brokers.
+ *   <li>The node resigns and follows if the witnesses report it as silent.
+ * </ul>
+ *
+ * <p>These invariants hold:
+ *
+ * <ul>
+ *   <li>An {@link ActiveTerm} exists exactly in {@code ELECTED} and {@code ACTIVE}. Client requests wait in
+ *       {@code ELECTED}, are decided in {@code ACTIVE}, and fail with {@link NotControllerException} in the other
+ *       phases.
+ *   <li>The loop submits no write and no announcement for a term that has ended, and ignores that term's late commit
+ *       results and broker responses.
+ *   <li>Every term loads its own image. A failed write is never repeated; the next term reads what took effect.
+ *   <li>If the node wins an election outside {@code CANDIDATE}, or while it is reported as silent, it resigns at once.
+ *   <li>Every transition cancels the timers of the previous phase, except those that were set for any phase.
+ *   <li>{@code CLOSED} is final.
+ * </ul>
  */
 public final class ControllerLoop {
 
@@ -75,7 +127,7 @@ public final class ControllerLoop {
 
     private final AbandonedPartitions abandoned = new AbandonedPartitions();
 
-    /** The current term of this node; null while another node is the controller, or none. */
+    /** The current term of this node; null unless the phase is {@code ELECTED} or {@code ACTIVE}. */
     private ActiveTerm activeTerm;
     /** Producer ids below this may have been handed out in earlier terms of this node. */
     private long producerIdFloor;
@@ -141,8 +193,8 @@ public final class ControllerLoop {
     }
 
     /**
-     * Submits a request to the controller. The future fails with {@link NotControllerException} if that is not this node. Any
-     * thread.
+     * Submits a request to the controller. The future fails with {@link NotControllerException} if this node is not the
+     * controller. Any thread.
      */
     public CompletableFuture<ControllerResponse> submit(Event.Request request) {
         CompletableFuture<ControllerResponse> response = new CompletableFuture<>();
@@ -161,8 +213,8 @@ public final class ControllerLoop {
     }
 
     /**
-     * Completes with the id of the KRaft controller when one holds {@code /controller}. This node has ended its term then, and never
-     * runs again. Any thread.
+     * Completes with the id of the KRaft controller once such a controller holds {@code /controller}. This node has
+     * ended its term then, and never runs again. Any thread.
      */
     public CompletableFuture<Integer> replacedByKRaft() {
         return replacedByKRaft;
@@ -296,7 +348,8 @@ public final class ControllerLoop {
     }
 
     /**
-     * If most brokers know a higher epoch, ZooKeeper's epoch is the wrong one, usually by little. Each new term raises it by one.
+     * Renews the term if most brokers know a higher controller epoch. ZooKeeper's epoch is then too low, usually by
+     * little, and each new term raises it by one.
      */
     private void raiseEpochIfMostRefuse() {
         if (activeTerm != null
@@ -360,7 +413,7 @@ public final class ControllerLoop {
             when isCurrent(collided.term()) ->
                 renewTerm("a commit conflicted with another client's write: " + collided.reason());
             case StoreEvent.MovesRead read when isCurrent(read.term()) -> activeTerm.movesRead(read);
-            // The rest is about a term that is over.
+            // The remaining events belong to a term that has ended.
             case StoreEvent.ImageStale late -> {}
             case StoreEvent.MovesRead late -> {}
             case StoreEvent.Committed late -> {}
@@ -423,8 +476,8 @@ public final class ControllerLoop {
 
         @Override
         public void ownVerdictChanged(boolean suspected) {
-            // Brokers that the same reports make suspected still count as live here: the controller may have elected
-            // one.
+            // Update the standing before the same reports make other brokers suspected: the controller may already have
+            // elected one of those brokers.
             standing.update();
             if (suspected && activeTerm != null) {
                 resign(Candidate.REPORTED_SILENT);
@@ -443,7 +496,10 @@ public final class ControllerLoop {
         }
     }
 
-    /** The controller deregisters a dead broker, unless all nodes see the reports on it; any other node replaces the dead controller. */
+    /**
+     * Acts on a death. The active controller deregisters the dead broker, unless the sign is silence, whose reports all
+     * nodes see anyway. Any other node acts only if the dead node is the controller.
+     */
     private void replace(PeerWatch.Dead dead) {
         if (activeTerm != null) {
             timeline.replacesLeaders(activeTerm.term(), dead);
@@ -553,8 +609,8 @@ public final class ControllerLoop {
     }
 
     /**
-     * Starts the next term with an image read again from ZooKeeper, without giving up {@code /controller}. For cases in which only
-     * the image was wrong.
+     * Starts the next term with an image read again from ZooKeeper, without giving up {@code /controller}. Used when
+     * only the image was wrong.
      */
     private void renewTerm(String reason) {
         if (!renewals.tryAcquire(ports.timers().nowMs())) {

@@ -8,12 +8,12 @@ import java.util.Map;
 /**
  * Decides which reports of dead processes the loop acts on. Used by the loop only.
  *
- * <p>A process that dies closes all its connections, so a report is put off while the controller's own connection to the broker
- * is open. It is checked again until that connection closes, the node responds, or it is gone.
+ * <p>A process that dies closes all its connections, so a report is put off while the controller's own connection to
+ * the broker is open. The report is checked again until that connection closes, or the node responds or is gone.
  */
 final class DeathReports {
 
-    /** The interval between checks of the controller's connection at first: a kernel may need a while to close it. */
+    /** The initial interval between checks of the controller's connection, which a kernel may need a while to close. */
     static final long RECHECK_MS = 10;
 
     /** After this time the checks become rare. */

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 /**
  * Knows which nodes have a ZooKeeper session, and which of them are suspected. Used by the loop only.
  *
- * <p>A suspicion belongs to a node, not to one of its registrations. It ends when the node responds, or when it is gone: it has neither
- * a registration nor a mark.
+ * <p>A suspicion belongs to a node, not to one of its registrations. The suspicion ends when the node responds or is
+ * gone. A node is gone when it has neither a registration nor a mark.
  */
 final class Peers {
 
@@ -31,17 +31,17 @@ final class Peers {
     private final Consumer<List<BrokerRegistration>> whenObserved;
     /** The last registration of each node that is not gone. */
     private final Map<Integer, BrokerRegistration> watched = new TreeMap<>();
-    /** The broker epoch since which each of these nodes is watched without a break. */
+    /** For each watched node, the broker epoch since which it has been watched without a break. */
     private final Map<Integer, Long> firstEpochs = new HashMap<>();
-    /** What this node has found itself. */
+    /** The deaths that this node has detected itself, by node id. */
     private final Map<Integer, Death> deaths = new TreeMap<>();
     /** The nodes that are suspected because the witnesses report them. */
     private final Set<Integer> silent = new TreeSet<>();
 
-    /** The nodes that the witnesses report, but whose sessions decide on their leaders. */
+    /** The nodes that the witnesses report as silent, but that keep their leaderships until their sessions end. */
     private final Set<Integer> unreachable = new TreeSet<>();
 
-    /** The last broker epoch in which each node has responded to this one, or in which this one has found its death. */
+    /** For each node, the last broker epoch in which this node has had a response from it or has detected its death. */
     private final Map<Integer, Long> seenAlive = new HashMap<>();
 
     /** The brokers whose last registration had no mark. */
@@ -122,7 +122,10 @@ final class Peers {
         return watched.containsKey(nodeId);
     }
 
-    /** False for a late report about a node that has been gone since. The watch would never revoke that. */
+    /**
+     * Whether the report concerns a node that is still watched. False for a late report about a node that has been gone
+     * since, because the watch would never revoke such a report.
+     */
     boolean isWatched(PeerWatch.Dead dead) {
         return dead.brokerEpoch() >= firstEpochs.getOrDefault(dead.brokerId(), Long.MAX_VALUE);
     }
@@ -136,7 +139,7 @@ final class Peers {
         return brokers.stream().filter(broker -> !isSuspected(broker.id())).toList();
     }
 
-    /** The live brokers, and those that are neither live nor gone. */
+    /** An event with the live, the suspected and the unreachable brokers. */
     Event.BrokersObserved observation() {
         return new Event.BrokersObserved(
                 live(),
@@ -162,7 +165,10 @@ final class Peers {
         return ids;
     }
 
-    /** The image with what this node knows of the brokers: which are suspected and so not live, and which it has not seen alive since they registered. */
+    /**
+     * Returns the image with this node's own knowledge added: which brokers are suspected, and which have not been seen
+     * alive since they registered.
+     */
     ClusterImage withSuspicions(ClusterImage image) {
         Set<Integer> suspected = suspected(image.brokers().values());
         ImageEditor editor = image.edit();
@@ -191,14 +197,14 @@ final class Peers {
         }
     }
 
-    /** The node has responded to this one. The witnesses may still report it. */
+    /** Records that a peer has responded to this node. The witnesses may still report that peer as silent. */
     void revived(PeerWatch.Revived revived) {
         deaths.computeIfPresent(
                 revived.brokerId(),
                 (id, death) -> death.report().brokerEpoch() <= revived.brokerEpoch() ? null : death);
     }
 
-    /** The witnesses' verdict has ended. Returns whether the node was suspected for it. */
+    /** The witnesses' verdict has ended. Returns whether the node was suspected because of that verdict. */
     boolean silenceEnded(int nodeId) {
         unreachable.remove(nodeId);
         return silent.remove(nodeId);
@@ -229,14 +235,18 @@ final class Peers {
         return last != null && last.epoch() == dead.brokerEpoch();
     }
 
-    /** {@code /controller} is taken from the dead node, which ends its term in this epoch or an earlier one. */
+    /**
+     * Records that {@code /controller} is being taken from the dead node, whose term has this epoch or an earlier
+     * epoch.
+     */
     void controllerRemoved(PeerWatch.Dead dead, int epoch) {
         deaths.computeIfPresent(dead.brokerId(), (id, death) -> new Death(death.report(), epoch));
     }
 
     /**
-     * The death of the node that holds {@code /controller}, if this node has found one. A node that has registered again, or has won an
-     * election since its removal, is running: one node alone does not take {@code /controller} from it.
+     * The death of the node that holds {@code /controller}, if this node has found one. A node that has registered
+     * again, or has won an election since its removal, is evidently running, so a single node's report is not enough to
+     * replace it.
      *
      * @param epoch the highest controller epoch known
      */

@@ -24,10 +24,16 @@ final class PlanMonitor {
     /** How long no move begins after an ISR has shrunk: half of the default of {@code replica.lag.time.max.ms}. */
     static final long HOLD_MS = 15_000;
 
-    /** Brokers enforce a rate over 11 s and copy in bursts, so a shorter window would make the measured rate jump. */
+    /**
+     * The window over which the rate is measured. Brokers enforce a rate over 11 s and copy in bursts, so a shorter
+     * window would make the measured rate jump.
+     */
     static final long RATE_WINDOW_MS = 11_000;
 
-    /** Several moves share one throttle, so each may wait for more than one window. */
+    /**
+     * How long a move may make no progress before it counts as stalled. Several moves share one throttle, so each may
+     * wait for more than one window.
+     */
     static final long STALL_MS = 2 * RATE_WINDOW_MS;
 
     private record Sample(long atMs, long bytes) {}
@@ -74,7 +80,8 @@ final class PlanMonitor {
                         .forEach(id -> removed.put(id, partition));
             }
         }
-        // An old leader's state is in the image before the step, so only the missing replicas show a shrink.
+        // A leader before Kafka 2.7 writes its state itself, and that state is already in the image before the step. So
+        // only the replicas missing from the ISR show a shrink.
         decision.followUps()
                 .statesToAnnounce()
                 .forEach(

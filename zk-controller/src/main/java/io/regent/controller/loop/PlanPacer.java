@@ -25,19 +25,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when the core takes the next step of a plan or a handover, and gathers what it needs for that. It does nothing while there is
- * neither a plan nor a broker in maintenance. Used by the loop only, for one term.
+ * Decides when the core takes the next step of a plan or a handover, and gathers the inputs of that step. The pacer
+ * does nothing while there is neither a plan nor a broker in maintenance. Used by the loop only, for one term.
  */
 final class PlanPacer {
     private static final Logger LOG = LoggerFactory.getLogger(PlanPacer.class);
 
-    /** From the end of one step to the next: long enough for brokers to read the throttles of the moves that then begin. */
+    /**
+     * The pause between two steps. It is long enough for brokers to read the throttles of the moves that begin next.
+     */
     static final long STEP_MS = 250;
 
-    /** Between two portions of a handover. */
+    /** The pause between two portions of a handover. */
     static final long HANDOVER_MS = CommitQueue.PORTION_PAUSE_MS;
 
-    /** Between two queries of the brokers' disks. */
+    /** The interval between two queries of the brokers' disks. */
     static final long QUERY_MS = 1_000;
 
     private final Term term;
@@ -45,7 +47,7 @@ final class PlanPacer {
     private final CommitQueue.Delays delays;
     private final Consumer<Event> events;
 
-    /** After the last durable decision. */
+    /** The image after the last durable decision. */
     private ClusterImage image = ClusterImage.EMPTY;
 
     /** The plan whose moves were requested last. */
@@ -89,7 +91,7 @@ final class PlanPacer {
         proceed();
     }
 
-    /** @param read empty if they cannot be read */
+    /** @param read the plan's moves; empty if they cannot be read */
     void movesRead(String id, List<Move> read) {
         if (id.equals(planId)) {
             moves = Optional.of(read);

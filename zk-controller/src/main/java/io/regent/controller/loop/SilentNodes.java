@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 /**
  * Decides together with the other nodes whether a node is silent. Used by the loop only.
  *
- * <p>Each node reports to ZooKeeper which nodes do not respond to it. A node that is silent to most others is not the controller. It
- * also loses its leaders, unless it might continue to acknowledge writes behind a network partition.
+ * <p>Each node reports to ZooKeeper which nodes do not respond to it. A node that is silent to most others must not be
+ * the controller. It also loses its leaderships, unless it might continue to acknowledge writes behind a network
+ * partition.
  */
 final class SilentNodes {
 
@@ -23,7 +24,7 @@ final class SilentNodes {
         /** The node is suspected from now on. */
         void died(PeerWatch.Dead dead);
 
-        /** The node is silent and must not be the controller, but its session decides on its leaders. */
+        /** The node is silent and must not be the controller, but it keeps its leaderships until its session ends. */
         void unreachable(PeerWatch.Dead dead);
 
         /** A node that was unreachable responds again. */
@@ -56,14 +57,14 @@ final class SilentNodes {
         this.listener = listener;
     }
 
-    /** Makes this node a witness, if it can be one. */
+    /** Makes this node a witness, if its failure detector reports silence. */
     void start() {
         if (ports.peers().reportsSilence()) {
             ports.store().reportSilent(reported);
         }
     }
 
-    /** These nodes do not respond to this one. */
+    /** Reports the nodes that do not respond to this node. */
     void silent(PeerWatch.Silence silence) {
         silentToThis = silence.nodes();
         report();
@@ -86,7 +87,7 @@ final class SilentNodes {
         }
     }
 
-    /** What all nodes report. */
+    /** Judges all nodes again after the witnesses' reports have changed. */
     void observed(SilenceReports now) {
         reports = now;
         boolean wasSuspected = isThisNodeSuspected();
@@ -139,7 +140,11 @@ final class SilentNodes {
         }
     }
 
-    /** A broker that hangs finds the request that ends its leadership when it resumes. One behind a network partition never gets it. */
+    /**
+     * Whether a silent node's partitions may get other leaders. A broker that hangs finds the request that ends its
+     * leadership when it resumes. A broker behind a network partition never gets that request, so it has to fence
+     * itself.
+     */
     private boolean mayLoseLeaders(BrokerRegistration node) {
         return node.fencesItself()
                 || settings.unsafeFailover()

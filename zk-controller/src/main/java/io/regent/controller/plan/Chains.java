@@ -6,19 +6,22 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Makes the loads of brokers as even as possible, at the least cost: a min-cost flow, solved in the graph of brokers. A chain
- * hands one unit from each of its brokers to the next. The result is optimal when no chain leads from a broker to one with two
- * units less, and no chain that keeps the evenness has a negative cost.
+ * Makes the loads of brokers as even as possible, at the least cost: a min-cost flow, solved in the graph of brokers. A
+ * chain hands one unit from each of its brokers to the next. The result is optimal when no chain leads from a broker to
+ * one with two units less, and no chain that keeps the evenness has a negative cost.
  *
- * <p>The costs of edges are computed once per round, and corrected when one fails. Each step improves the result or raises
- * such a cost, so each round ends; the last round improves nothing.
+ * <p>The costs of edges are computed once per round, and corrected when an edge fails. Each step improves the result or
+ * raises such a cost, so each round ends; the last round improves nothing.
  */
 final class Chains {
 
     /** One unit of load outweighs the cost of any chain. */
     private static final long LOAD_WEIGHT = 1L << 40;
 
-    /** A chain is repeated for this fraction of the gap between its ends: more would overshoot, less needs more searches. */
+    /**
+     * A chain is repeated as often as the load gap between its ends, divided by this number. More repetitions would
+     * overshoot, and fewer would need more searches.
+     */
     private static final int GAP_DIVISOR = 4;
 
     private final Exchanges exchanges;
@@ -55,7 +58,10 @@ final class Chains {
         return hasImproved;
     }
 
-    /** Does most of the work without a search: from the fullest broker to the emptiest that can take from it. */
+    /**
+     * Does most of the work without a search, by shifting units from the fullest broker to the emptiest broker that can
+     * take them.
+     */
     private boolean shiftDirectly() {
         boolean hasImproved = false;
         boolean[] isDone = new boolean[costs.length];
@@ -71,7 +77,7 @@ final class Chains {
             if (to == Slots.NONE) {
                 isDone[from] = true;
             } else {
-                // With this share of the gap, all brokers could give to the same one without overshooting.
+                // With this share of the gap, all brokers could give to the same broker without overshooting.
                 int times = Math.max(1, (exchanges.load(from) - least) / brokers.length);
                 hasImproved |= repeat(new int[] {from, to}, times);
             }
@@ -126,7 +132,10 @@ final class Chains {
         Arrays.setAll(known, to -> Math.max(known[to], actual[to]));
     }
 
-    /** Bellman-Ford from all brokers at once, each starting lower the fuller it is. Empty if no chain improves anything. */
+    /**
+     * Finds an improving chain by Bellman-Ford from all brokers at once, where a fuller broker starts at a lower
+     * distance. Returns an empty array if there is no such chain.
+     */
     private int[] search() {
         long[] distance = new long[costs.length];
         int[] previous = new int[costs.length];
@@ -199,7 +208,10 @@ final class Chains {
         return chain.reversed().stream().mapToInt(Integer::intValue).toArray();
     }
 
-    /** Two hops of a negative cycle can only conflict if a part of it, closed by another edge, is a negative cycle too. */
+    /**
+     * Returns the shortest part of a negative cycle that is itself a negative cycle when closed by another edge. Two
+     * hops of a cycle can conflict only if it has such a part.
+     */
     private int[] shortened(int[] cycle) {
         int length = cycle.length - 1;
         for (int hops = 1; hops < length - 1; hops++) {

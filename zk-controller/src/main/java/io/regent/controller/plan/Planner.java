@@ -9,17 +9,20 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Plans the moves that reach a goal. In this order: racks are respected, drained and dead brokers are emptied, counts or bytes
- * are even, the copies are few, and topics and preferred leaders are even. Pure and deterministic.
+ * Plans the moves that reach a goal. The priorities are, in this order: racks are respected, drained and dead brokers
+ * are emptied, counts or bytes are even, the copies are few, and topics and preferred leaders are even. Pure and
+ * deterministic.
  */
 public final class Planner {
 
     private Planner() {}
 
     /**
-     * Takes time in proportion to the number of replicas, so it must not run on the controller's thread.
+     * Computes the moves. Planning takes time in proportion to the number of replicas, so it must not run on the
+     * controller's thread.
      *
-     * @throws IllegalArgumentException if the replication factor is below 1, or a replica is on a broker that the layout lacks
+     * @throws IllegalArgumentException if the replication factor is below 1, or a replica is on a broker that the
+     *     layout lacks
      */
     public static Proposal plan(Layout layout, Goal goal) {
         if (goal.replicationFactor().orElse(1) < 1) {

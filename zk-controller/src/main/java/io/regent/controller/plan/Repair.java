@@ -14,8 +14,9 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * The first step: gives each partition its replication factor, on brokers that may keep it and spread over the racks, with the
- * fewest copies. It releases the slots that the later steps may move, and reports the partitions that must stay as they are.
+ * The planner's first step. It gives each partition its replication factor, on brokers that may keep it and spread over
+ * the racks, with the fewest copies. It releases the slots that the later steps may move, and reports the partitions
+ * that must stay as they are.
  */
 final class Repair {
 
@@ -134,7 +135,10 @@ final class Repair {
                 : Optional.empty();
     }
 
-    /** Asks about a move to brokers that are all new, since the later steps may move any replica. */
+    /**
+     * Why moving the partition would violate {@code min.insync.replicas}. The check assumes that all target brokers are
+     * new, since the later steps may move any replica.
+     */
     private Optional<String> unsafe(int p) {
         Layout.Partition partition = partitions.get(p);
         if (Math.min(factor(p), slots.originCount(p)) >= partition.minIsr()) {
@@ -151,7 +155,7 @@ final class Repair {
         problems.add(partitions.get(p).id(), outcome, reason, mustChange(p));
     }
 
-    /** All or nothing, since a move never ends while its target names a dead broker. */
+    /** Places all replicas of the partition or none, since a move never ends while its target names a dead broker. */
     private void place(int p) {
         for (int slot = slots.first(p); slot < slots.end(p); slot++) {
             slots.put(slot, Slots.NONE);
@@ -216,7 +220,7 @@ final class Repair {
         }
     }
 
-    /** Whether two of its replicas were in one rack before the plan. */
+    /** Whether two of the partition's replicas were in one rack before the plan. */
     private boolean sharedRack(int p) {
         return IntStream.range(0, slots.originCount(p))
                         .map(i -> brokers.rack(slots.origin(p, i)))
@@ -244,12 +248,18 @@ final class Repair {
         }
     }
 
-    /** Whether a reassignment has begun this copy. The partition may need it to accept writes, so evenness does not take it away. */
+    /**
+     * Whether a reassignment has begun this copy. The partition may need the copy to accept writes, so balancing must
+     * not move it.
+     */
     private boolean isBeingAdded(int p, int broker) {
         return !slots.isCopy(p, broker) && !partitions.get(p).origin().contains(brokers.id(broker));
     }
 
-    /** A broker in a rack with the fewest replicas so far, if possible one that has the partition already. */
+    /**
+     * Chooses the broker for the partition's next replica, from a rack with the fewest replicas so far. A broker that
+     * already has the partition is preferred.
+     */
     private int next(int p) {
         int kept = bestOrigin(p);
         if (!goal.successors().isEmpty() && (kept == Slots.NONE || factor(p) >= slots.originCount(p))) {

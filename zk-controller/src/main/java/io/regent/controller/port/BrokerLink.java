@@ -24,15 +24,15 @@ public interface BrokerLink extends AutoCloseable {
     void start(Consumer<LinkEvent> listener);
 
     /**
-     * Sets all nodes that are not gone, whether or not this one is the controller.
+     * Sets all nodes that are not gone, whether or not this node is the controller.
      *
      * @param mayBecomeController whether connections are to be logged in before a term needs them
      */
     default void nodesObserved(Collection<BrokerRegistration> nodes, boolean mayBecomeController) {}
 
     /**
-     * Sets the live brokers. Nothing more is sent to brokers that are neither here nor suspected; one with a new broker epoch starts with an
-     * empty queue.
+     * Sets the live brokers. Nothing more is sent to brokers that are neither live nor suspected. A broker with a new
+     * broker epoch starts with an empty queue.
      */
     void setLiveBrokers(Term term, Collection<BrokerRegistration> live);
 
@@ -44,7 +44,10 @@ public interface BrokerLink extends AutoCloseable {
      */
     void setSuspectedBrokers(Term term, Collection<BrokerRegistration> suspected);
 
-    /** Queries a live broker, and again until it responds or its registration is gone. The response is a {@link LinkEvent.ResponseReceived}. */
+    /**
+     * Queries a live broker, and repeats the query until the broker responds or its registration is gone. The response
+     * is a {@link LinkEvent.ResponseReceived}.
+     */
     void query(Term term, BrokerQuery query);
 
     /** Whether the broker has a listener to which the controller can connect. */
@@ -52,16 +55,19 @@ public interface BrokerLink extends AutoCloseable {
         return true;
     }
 
-    /** Asks the broker what a controller must know about it, in any term or none. The future never fails, and completes on any thread. */
+    /**
+     * Asks the broker what a controller must know about it, whether or not this node is the controller. The future
+     * never fails, and completes on any thread.
+     */
     default CompletableFuture<BrokerSurvey> survey(BrokerRegistration broker) {
         return CompletableFuture.completedFuture(BrokerSurvey.blank(broker));
     }
 
     /**
-     * Asks a broker for its free space and the sizes of its logs. The future fails if the broker cannot be reached or refuses, and completes on
-     * any thread. Any thread.
+     * Asks a broker for its free space and the sizes of its logs. The future fails if the broker cannot be reached or
+     * refuses, and completes on any thread. Any thread.
      *
-     * @param partitions empty for all
+     * @param partitions the partitions whose sizes are wanted; empty for all
      */
     default CompletableFuture<BrokerDisks> disks(BrokerRegistration broker, Optional<List<PartitionId>> partitions) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this link reads no sizes"));
@@ -82,7 +88,10 @@ public interface BrokerLink extends AutoCloseable {
         return false;
     }
 
-    /** Sends each broker its part, after what was announced to it earlier, and again until the broker responds or is gone. */
+    /**
+     * Sends each broker its part of the announcements, after any earlier announcements. A request is repeated until the
+     * broker responds or is gone.
+     */
     void announce(Term term, Announcements announcements);
 
     /** Discards everything that is unsent: the term is over. */

@@ -20,23 +20,24 @@ public interface CoordinationStore extends AutoCloseable {
     void start(Consumer<StoreEvent> listener);
 
     /**
-     * Tries to become the controller. The outcome is {@link StoreEvent.Elected} followed by {@link StoreEvent.Loaded}, or
-     * {@link StoreEvent.ElectionLost}, {@link StoreEvent.ElectionFailed} or {@link StoreEvent.SessionExpired}. If this
-     * session already holds {@code /controller}, no controller is active behind it, and it is replaced.
+     * Tries to become the controller. The outcome is {@link StoreEvent.Elected} followed by {@link StoreEvent.Loaded},
+     * or {@link StoreEvent.ElectionLost}, {@link StoreEvent.ElectionFailed} or {@link StoreEvent.SessionExpired}. If
+     * this session already holds {@code /controller}, the znode is left from an ended term and is replaced.
      */
     void runForController();
 
     /**
-     * Becomes the controller in place of this one, in a single transaction, so that {@code /controller} is never missing and no
-     * third node can take it. For preferred controllers; the epoch fences the node that was replaced. The outcome is that of
-     * {@link #runForController}, with {@link StoreEvent.ElectionLost} if another node holds {@code /controller}.
+     * Becomes the controller in place of the given node, in a single transaction, so that {@code /controller} is never
+     * missing and no third node can take it. Preferred controllers use this method. The epoch fences the node that was
+     * replaced. The outcome is that of {@link #runForController}, with {@link StoreEvent.ElectionLost} if another node
+     * holds {@code /controller}.
      */
     void takeOverFrom(int controllerId);
 
     /**
-     * Becomes the controller in place of one whose process was found dead, unless {@code /controller} or the epoch has changed
-     * since. One transaction saves two round trips to ZooKeeper. The outcome is that of {@link #runForController}. If the old
-     * controller is alive after all, the epoch fences it.
+     * Becomes the controller in place of a controller whose process was found dead, unless {@code /controller} or the
+     * epoch has changed since. One transaction saves two round trips to ZooKeeper. The outcome is that of
+     * {@link #runForController}. If the old controller is alive after all, the epoch fences it.
      */
     void replaceDeadController(int controllerId);
 
@@ -66,21 +67,22 @@ public interface CoordinationStore extends AutoCloseable {
     void resign(Term term);
 
     /**
-     * Deletes {@code /controller} of a node whose process was found dead, unless it or the epoch has changed since. No outcome;
-     * the change is observed like any other. If the controller is alive after all, the epoch fences it.
+     * Deletes {@code /controller} of a node whose process was found dead, unless that znode or the epoch has changed
+     * since. No outcome; the change is observed like any other. If the controller is alive after all, the epoch fences
+     * it.
      */
     void removeDeadController(int controllerId);
 
     /**
-     * Deletes the registration of a broker whose process was found dead, so that all other nodes learn of it. Only if the
-     * registration still has this epoch, the term is current, and the broker is known to register again if it is alive. No
-     * outcome.
+     * Deletes the registration of a broker whose process was found dead, so that all other nodes learn of the death.
+     * The registration is deleted only if it still has this epoch, the term is current, and the broker is known to
+     * register again if it is alive. No outcome.
      */
     void deregisterDeadBroker(Term term, int brokerId, long brokerEpoch);
 
     /**
-     * Reports to all nodes which ones are silent to this one: exactly these, until the next call. The first call makes this node a
-     * witness. What all witnesses report is observed as {@link StoreEvent.SilenceObserved}.
+     * Publishes the nodes that do not respond to this node, replacing the previous report. The first call makes this
+     * node a witness. What all witnesses report is observed as {@link StoreEvent.SilenceObserved}.
      */
     void reportSilent(Set<PeerWatch.Silent> nodes);
 

@@ -32,11 +32,11 @@ public interface PeerWatch extends AutoCloseable {
 
     /** What shows that a node is dead. */
     enum Sign {
-        /** Its connections closed, and new ones were refused: the process has ended. */
+        /** The node's connections closed, and new ones were refused: the process has ended. */
         CLOSED_CONNECTIONS,
-        /** It accepts connections but does not respond: the process exists, and keeps its connections open. */
+        /** The node accepts connections but does not respond: the process exists, and keeps its connections open. */
         MISSED_HEARTBEATS,
-        /** It responds to none of its witnesses. Lasts as long as they report it. */
+        /** The witnesses get no responses from the node. This sign lasts as long as they report the silence. */
         SILENCE
     }
 
@@ -52,13 +52,16 @@ public interface PeerWatch extends AutoCloseable {
     record Revived(int brokerId, long brokerEpoch) implements Report {}
 
     /**
-     * A node that does not respond to this one.
+     * A node that does not respond to this node.
      *
      * @param hangs whether its host has accepted a connection meanwhile, so that the process hangs and is not cut off
      */
     record Silent(int brokerId, boolean hangs) {}
 
-    /** Exactly these nodes are reported silent now. One such report proves nothing, since the fault may be here. */
+    /**
+     * Exactly these nodes are reported silent now. One such report proves nothing, since the fault may be in the
+     * reporting node.
+     */
     record Silence(Set<Silent> nodes) implements Report {
 
         public static final Silence NONE = new Silence(Set.of());
@@ -68,12 +71,12 @@ public interface PeerWatch extends AutoCloseable {
         }
 
         /**
-         * What to report after this. A node on the smaller side of a network partition adds no report, since its own network may have failed. It
-         * withdraws a report only when that node responds.
+         * Returns the next report. A node on the smaller side of a network partition adds no report, since its own
+         * network may have failed. It withdraws a report only when the reported node responds.
          *
          * @param silent the nodes that are silent now
-         * @param missing the nodes that do not respond, also those that are not silent yet. Nodes that vanish together become silent
-         *     one after another
+         * @param missing the nodes that do not respond, also those that are not silent yet. Nodes that vanish together
+         *     become silent one after another
          * @param responding the other nodes, including this one
          */
         public Silence next(Set<Silent> silent, Set<Integer> missing, Set<Integer> responding) {
@@ -86,7 +89,10 @@ public interface PeerWatch extends AutoCloseable {
                     .collect(Collectors.toSet()));
         }
 
-        /** Of two equal halves only the one with the lowest id reports: both may be alive, and must not fence each other. */
+        /**
+         * Whether this side of a network partition may report the other side. Of two equal halves, only the half with
+         * the lowest id reports: both may be alive, and must not fence each other.
+         */
         private static boolean outnumbers(Set<Integer> side, Set<Integer> others) {
             if (side.size() != others.size()) {
                 return side.size() > others.size();
@@ -111,7 +117,10 @@ public interface PeerWatch extends AutoCloseable {
 
     /** The state of this node's own connections to a peer. */
     enum ConnectionState {
-        /** It responds to heartbeats, or is connected if it gets none. Also if nothing is known. */
+        /**
+         * The peer responds to heartbeats, or is connected if no heartbeats are sent. This is also the state if nothing
+         * is known.
+         */
         CONNECTED,
         /** Connecting, or waiting for the first response. */
         CONNECTING,

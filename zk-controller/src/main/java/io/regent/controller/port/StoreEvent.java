@@ -17,7 +17,7 @@ import java.util.SortedMap;
 /** What the {@link CoordinationStore} reports to the loop. */
 public sealed interface StoreEvent {
 
-    /** A new ZooKeeper session began; whatever an earlier one held is lost. */
+    /** A new ZooKeeper session began; whatever an earlier session held is lost. */
     record SessionStarted() implements StoreEvent {}
 
     /** The session expired, and with it any term. {@link SessionStarted} follows when ZooKeeper can be reached again. */
@@ -49,14 +49,14 @@ public sealed interface StoreEvent {
          * The first event of the term.
          *
          * @param current {@link #image} with what the node knows besides, such as suspected brokers
-         * @param protocol the lowest of the live brokers; empty unless each has reported its own
+         * @param protocol the lowest protocol level of the live brokers; empty unless all have reported their level
          */
         public Event.ClusterLoaded firstEvent(ClusterImage current, Optional<ProtocolLevel> protocol) {
             return new Event.ClusterLoaded(current, newIds, history, protocol);
         }
     }
 
-    /** Another node holds {@code /controller}; empty if the znode cannot be parsed. */
+    /** Another node holds {@code /controller}. The owner is empty if the znode cannot be parsed. */
     record ElectionLost(OptionalInt owner) implements StoreEvent {}
 
     /** The election could not be held, or the cluster could not be loaded after it was won. */
@@ -101,13 +101,13 @@ public sealed interface StoreEvent {
     /** The nodes that are configured as preferred controllers. */
     record PreferredControllersObserved(Set<Integer> nodeIds) implements StoreEvent {}
 
-    /** What all nodes report about silent ones, after each change. */
+    /** The witnesses' reports about silent nodes, after each change. */
     record SilenceObserved(SilenceReports reports) implements StoreEvent {}
 
     /** A change that the loop only passes on to the core. */
     record Observed(Event event) implements StoreEvent {}
 
-    /** @param moves none if a part of them is missing or cannot be parsed */
+    /** @param moves the plan's moves; empty if any chunk is missing or cannot be parsed */
     record MovesRead(Term term, String planId, List<Move> moves) implements StoreEvent {}
 
     /** The image differs from ZooKeeper, for example because a znode that could not be parsed was repaired. */

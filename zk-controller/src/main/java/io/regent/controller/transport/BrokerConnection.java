@@ -39,20 +39,21 @@ public interface BrokerConnection extends AutoCloseable {
     CompletableFuture<BrokerResponse> send(Body body);
 
     /**
-     * Whether the broker has metadata about any live broker. It has none if no controller has sent it anything since it started. Only
-     * Apache Kafka's brokers are checked, which may lose data if their first requests contain only a part of the state; others return
-     * true.
+     * Whether the broker has metadata about any live broker. It has none if no controller has sent it anything since it
+     * started. Only Apache Kafka's brokers are checked, because they may lose data if their first requests contain only
+     * a part of the state. For other brokers the result is true.
      *
-     * @return fails if the connection is lost first
+     * @return a future that fails if the connection is lost first
      */
     default CompletableFuture<Boolean> knowsBrokers() {
         return CompletableFuture.completedFuture(true);
     }
 
     /**
-     * Where the broker's logs end, whether or not it leads them.
+     * Reads where the broker's logs end, whether or not the broker leads them.
      *
-     * @return lacks the partitions that the broker cannot report now; fails if the connection is lost first
+     * @return the log ends, without the partitions that the broker cannot report now. The future fails if the
+     *     connection is lost first
      */
     default CompletableFuture<SortedMap<PartitionId, LogEnd>> logEnds(SortedMap<PartitionId, LogQuestion> questions) {
         return new LogEndReader(this).read(questions);

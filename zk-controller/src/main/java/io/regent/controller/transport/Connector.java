@@ -69,7 +69,10 @@ public final class Connector {
         return broker.endpoint(listenerName);
     }
 
-    /** Whether a connection to this endpoint can carry requests. Otherwise it only shows that the process is alive. */
+    /**
+     * Whether a connection to this endpoint can carry requests. If not, the connection only shows that the process is
+     * alive.
+     */
     public boolean canSendRequests(Endpoint endpoint) {
         return endpoint.securityProtocol().equals(protocol().name);
     }
@@ -87,12 +90,15 @@ public final class Connector {
         return security.isSecured();
     }
 
-    /** Sets the one listener, before the first connection. */
+    /** Sets the only version listener. Must be called before the first connection. */
     public void onVersion(VersionListener listener) {
         versionListener = listener;
     }
 
-    /** ListTransactions is new in Kafka 3.0, and is offered whatever the inter-broker protocol version is. */
+    /**
+     * Reports whether the broker is older than Kafka 3.0. ListTransactions is new in Kafka 3.0, and is offered whatever
+     * the inter-broker protocol version is.
+     */
     void versionsReceived(int brokerId, ApiVersionsResponse versions) {
         versionListener.found(brokerId, versions.apiVersion(ApiKeys.LIST_TRANSACTIONS.id) == null);
     }

@@ -26,10 +26,13 @@ import org.apache.kafka.common.requests.DescribeLogDirsResponse;
  */
 public final class DiskQueries {
 
-    /** Longer than the interval of a plan's queries, so that they need one login. */
+    /**
+     * How long an unused connection stays open. It exceeds the interval between a plan's queries, so that they share
+     * one login.
+     */
     private static final long IDLE_MS = 5_000;
 
-    /** Supported from Kafka 1.0 on. */
+    /** The lowest usable version of DescribeLogDirs, which Kafka supports from 1.0 on. */
     static final short LOWEST_VERSION = 0;
 
     private final BrokerTransport.EventLoop loop;
@@ -39,7 +42,7 @@ public final class DiskQueries {
         this.loop = loop;
     }
 
-    /** @param partitions empty for all */
+    /** @param partitions the partitions whose sizes are wanted; empty for all */
     public CompletableFuture<BrokerDisks> query(int brokerId, Endpoint at, Optional<List<PartitionId>> partitions) {
         return CompletableFuture.completedFuture(request(partitions))
                 .thenComposeAsync(request -> link(brokerId, at).query(request), loop);

@@ -33,27 +33,34 @@ import javax.net.ssl.SSLException;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 
 /**
- * Secures one connection to a broker: first TLS, then the SASL login. What later handlers write is held back until both are complete,
- * so they treat the connection like any other. The static methods also take connections without security.
+ * Secures one connection to a broker: first TLS, then the SASL login. What later handlers write is held back until both
+ * are complete, so they treat the connection like any other. The static methods also take connections without security.
  *
- * <p>Confined to the connection's event loop. Steps that compute or may block run on threads of their own, one at a time. Virtual threads would
- * share their few carriers with the rest of the process, and on Java 21 any code that blocks within a monitor holds one.
+ * <p>Confined to the connection's event loop. Steps that compute or may block run on threads of their own, one at a
+ * time. Virtual threads would share their few carriers with the rest of the process, and on Java 21 any code that
+ * blocks within a monitor pins its carrier.
  */
 public final class Handshake extends ChannelDuplexHandler {
 
     /** The delay in milliseconds after a rejection. A handshake is expensive for both sides, and seldom succeeds a moment later. */
     public static final ExponentialBackoff BACKOFF = new ExponentialBackoff(500, 2, 5_000, 0);
 
-    /** Far longer than it takes to find a peer silent, which this limit plays no part in. */
+    /** The time limit of a handshake. It plays no part in detecting a silent peer, which takes far less time. */
     private static final long TIMEOUT_MS = 30_000;
 
-    /** In TLS 1.3 a server rejects a certificate after the client's handshake is complete. It is expected within this time. */
+    /**
+     * How long after the handshake a rejection may still arrive. In TLS 1.3 a server rejects a certificate after the
+     * client's handshake is complete.
+     */
     private static final long LATE_REJECTION_MS = 1_000;
 
-    /** A broker closes the connection right after it has refused a login. The step that reads the refusal has this long to end. */
+    /**
+     * How long a login step may still run after the connection has closed. A broker closes the connection right after
+     * refusing a login, while the step may still be reading the refusal.
+     */
     private static final long LAST_STEP_MS = 250;
 
-    /** The default of {@code sasl.server.max.receive.size}. */
+    /** The largest login response: the default of {@code sasl.server.max.receive.size}. */
     private static final int MAX_RESPONSE_BYTES = 512 * 1024;
 
     private static final int LENGTH_BYTES = 4;
@@ -102,7 +109,7 @@ public final class Handshake extends ChannelDuplexHandler {
         return Optional.ofNullable(channel.attr(KEY).get());
     }
 
-    /** Whether what is written now is sent at once. */
+    /** Whether the handshake is complete, so that writes are no longer held back. */
     public static boolean isComplete(Channel channel) {
         return of(channel).map(each -> each.phase == Phase.COMPLETE).orElse(true);
     }
@@ -118,7 +125,10 @@ public final class Handshake extends ChannelDuplexHandler {
         return result;
     }
 
-    /** Logs in again if the session is about to expire. Called before a request is written, while no other one is in flight. */
+    /**
+     * Logs in again if the session is about to expire. Called before a request is written, while no other request is in
+     * flight.
+     */
     public static void renewIfDue(Channel channel) {
         of(channel)
                 .filter(each -> each.phase == Phase.COMPLETE && channel.isActive())
@@ -128,7 +138,10 @@ public final class Handshake extends ChannelDuplexHandler {
 
     /** Called on the event loop. */
     public interface CloseListener {
-        /** @param rejected whether it closed because TLS or the login failed, which shows that the peer's process is running */
+        /**
+         * @param rejected whether the connection closed because TLS or the login failed, which shows that the peer's
+         *     process is running
+         */
         void closed(boolean rejected);
     }
 
@@ -145,7 +158,8 @@ public final class Handshake extends ChannelDuplexHandler {
         held = new PendingWriteQueue(ctx);
         ended = ctx.executor().newPromise();
         ctx.channel().attr(KEY).set(this);
-        // As a task of its own, since Netty closes the connection for a TLS alert before it reports the alert.
+        // Handle the close in a separate task, since Netty closes the connection for a TLS alert before it reports the
+        // alert.
         ctx.channel().closeFuture().addListener(gone -> onLoop(this::closed));
     }
 
@@ -189,7 +203,10 @@ public final class Handshake extends ChannelDuplexHandler {
         }
     }
 
-    /** Netty reports a reset during a write as an error of TLS. It is no rejection: a dying process resets what its kernel has accepted. */
+    /**
+     * Netty reports a reset during a write as an error of TLS. Such an error is not a rejection, because a dying
+     * process also resets the connections that its kernel has accepted.
+     */
     private static boolean isFailedWrite(SSLException failure) {
         return failure.getCause() instanceof IOException cause && !(cause instanceof SSLException);
     }
@@ -342,7 +359,7 @@ public final class Handshake extends ChannelDuplexHandler {
         return new Obstacle(cause, what + endpoint.connectionString() + " failed: " + why);
     }
 
-    /** Closes the socket at once. TLS would first wait until all is sent, also to a peer that hangs. */
+    /** Closes the socket at once. TLS would first wait until all data is sent, even to a peer that hangs. */
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         closedHere |= ctx.channel().isOpen() && !broken;
@@ -360,7 +377,7 @@ public final class Handshake extends ChannelDuplexHandler {
     private void end() {
         boolean isCutShort = phase != Phase.COMPLETE && peerHasResponded && !closedHere && rejection.isEmpty();
         if (!ended.isDone() && isCutShort && !stepping) {
-            // Not a rejection: a process that dies does the same.
+            // This does not count as a rejection, because a dying process also closes the connection.
             obstacles.met(brokerId, obstacle(currentCause(), "the broker closed the connection"));
         }
         ended.trySuccess(null);

@@ -37,7 +37,10 @@ import org.apache.kafka.common.requests.RequestHeader;
 /** {@link BrokerConnection} over Netty, speaking Kafka's protocol. Confined to its event loop, where it never waits. */
 final class NettyConnection implements BrokerConnection {
 
-    /** Far larger than any response to a control request, which has a few bytes for each partition. */
+    /**
+     * The largest response accepted. It is far larger than any response to a control request, which has a few bytes for
+     * each partition.
+     */
     private static final int MAX_RESPONSE_BYTES = 100 * 1024 * 1024;
 
     private static final int LENGTH_BYTES = 4;
@@ -47,7 +50,10 @@ final class NettyConnection implements BrokerConnection {
 
     private static final short API_VERSIONS_OF_KAFKA_39 = 4;
 
-    /** Far below any usual {@code connections.max.idle.ms} or {@code connections.max.reauth.ms}. */
+    /**
+     * The interval between keep-alive requests. It is far below any usual {@code connections.max.idle.ms} or
+     * {@code connections.max.reauth.ms}.
+     */
     private static final long KEEP_ALIVE_MS = 10_000;
 
     private record InFlight(RequestHeader header, CompletableFuture<BrokerResponse> response) {}
@@ -189,7 +195,10 @@ final class NettyConnection implements BrokerConnection {
         return !closed && versions != null && inFlight.isEmpty();
     }
 
-    /** From now on this listener is called instead, first with {@link Listener#ready}. Only while {@link #isIdle}. */
+    /**
+     * Replaces the listener, and calls {@link Listener#ready} on the new listener. The connection must be
+     * {@linkplain #isIdle idle}.
+     */
     void handOver(Listener next) {
         listener = next;
         loop.execute(() -> {
@@ -221,9 +230,10 @@ final class NettyConnection implements BrokerConnection {
     }
 
     /**
-     * Among brokers in ZooKeeper mode, only Regent's support features. Of the others, only Apache Kafka's report an epoch of
-     * finalized features. Those before 3.9 respond in an older
-     * version, without it, and with an inter-broker protocol below 2.7 there is none; but 3.9 lists Envelope, which Regent does not.
+     * Whether the broker is Apache Kafka's, judged by its ApiVersions response. In ZooKeeper mode, a broker that
+     * supports features is Regent's. Any other broker is Kafka's if it reports an epoch of finalized features, lacks
+     * the ApiVersions version of Kafka 3.9, or lists Envelope. The last test finds Kafka 3.9 with an inter-broker
+     * protocol below 2.7, which has no such epoch.
      */
     private boolean isApacheKafka() {
         if (versions.data().supportedFeatures().find(Feature.GROUP.key()) != null) {
@@ -263,7 +273,7 @@ final class NettyConnection implements BrokerConnection {
         inFlight.add(sent);
         channel.writeAndFlush(frame).addListener(written -> {
             if (!written.isSuccess()) {
-                // The broker may have received a part of it, so it could not decode what follows.
+                // The broker may have received a part of the request, so it could not decode what follows.
                 fail(written.cause().toString());
             }
         });

@@ -9,16 +9,22 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The current {@link Obstacle} of each broker. Each is logged once, however many connections meet it. Any thread. */
+/**
+ * The current {@link Obstacle} of each broker. An obstacle is logged once, however many connections meet it. Any
+ * thread.
+ */
 public final class Obstacles {
     private static final Logger LOG = LoggerFactory.getLogger(Obstacles.class);
 
     private final Map<Integer, Obstacle> ofConnections = new HashMap<>();
 
-    /** Kept apart, since a new connection does not show that these are gone. */
+    /**
+     * The authorization failures. They are kept separately, since a successful connection does not show that they are
+     * resolved.
+     */
     private final Map<Integer, Obstacle> ofRequests = new HashMap<>();
 
-    /** By broker id. */
+    /** Returns the current obstacles by broker id. */
     public synchronized Map<Integer, Obstacle> current() {
         Map<Integer, Obstacle> all = new TreeMap<>(ofRequests);
         all.putAll(ofConnections);
@@ -31,7 +37,7 @@ public final class Obstacles {
 
     public synchronized void met(int brokerId, Obstacle obstacle) {
         Obstacle known = (obstacle.cause() == Cause.AUTHORIZATION ? ofRequests : ofConnections).put(brokerId, obstacle);
-        // Those who connect log an unreachable broker themselves.
+        // An unreachable broker is logged by the code that tried to connect.
         if (obstacle.cause() != Cause.UNREACHABLE && (known == null || known.cause() != obstacle.cause())) {
             LOG.warn(
                     "Cannot send requests to broker {}: {}. It does not count as dead; retrying",
@@ -57,12 +63,15 @@ public final class Obstacles {
                 .ifPresent(known -> LOG.info("Broker {} accepts this controller's requests again", brokerId));
     }
 
-    /** This node sends no controller's requests any more, so it cannot learn whether they would be accepted. */
+    /**
+     * Forgets the authorization failures when a term ends. The node sends no more control requests, so it cannot learn
+     * whether they would be accepted.
+     */
     public synchronized void forgetAuthorization() {
         ofRequests.clear();
     }
 
-    /** Forgets all other brokers. */
+    /** Forgets the obstacles of all brokers except these. */
     public synchronized void retain(Set<Integer> brokerIds) {
         ofConnections.keySet().retainAll(brokerIds);
         ofRequests.keySet().retainAll(brokerIds);

@@ -12,7 +12,10 @@ import java.util.function.Function;
  */
 final class SpareConnection implements BrokerConnection.Listener {
 
-    /** A connection is taken during a failover, which a new handshake would compete with for processors. */
+    /**
+     * The delay before a taken connection is replaced. Connections are taken during a failover, and a new handshake
+     * would compete with the failover for CPU.
+     */
     private static final long REPLACE_AFTER_MS = 1_000;
 
     private final EventLoop loop;

@@ -1,2 +1,8 @@
-/** The controller's sockets: the connector that opens all of them, and requests and responses on one connection. */
+/**
+ * This package opens every connection from the controller or the failure detector to a broker, and carries requests and
+ * responses over it.
+ *
+ * <p>Begin with {@code Connector}, which opens the sockets. {@code Handshake} adds TLS and the login, and
+ * {@code NettyConnection} speaks Kafka's protocol.
+ */
 package io.regent.controller.transport;

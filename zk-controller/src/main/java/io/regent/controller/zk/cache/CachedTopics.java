@@ -40,14 +40,14 @@ final class CachedTopics {
     private final BadZnodes badZnodes;
     private final DirtyZnodes dirty;
     private final Supplier<TopicId> newId;
-    /** For each valid topic znode without an id. */
+    /** The provisional id of each valid topic znode that has no id, by topic name. */
     private final SortedMap<String, Provisional> provisional = new TreeMap<>();
 
     private final SortedMap<String, String> unreadable = new TreeMap<>();
     private SortedMap<String, Map<String, String>> changedConfigs = new TreeMap<>();
     private ClusterImage image = ClusterImage.EMPTY;
 
-    /** An id that stays for as long as the znode that this transaction created. */
+    /** A provisional id. It is valid as long as the znode with this czxid exists. */
     private record Provisional(long czxid, TopicId id) {}
 
     /**
@@ -142,7 +142,10 @@ final class CachedTopics {
         return observed;
     }
 
-    /** If this node created the topic with an id, a znode without one is another topic's, and gets a new provisional id. */
+    /**
+     * If this node created the topic with an id, a znode without an id belongs to another topic, and gets a new
+     * provisional id.
+     */
     private void updateProvisionalId(TopicImage topic, Znode znode, Map<String, TopicId> created) {
         String name = topic.name();
         if (topic.id().isPresent() || isUnreadable(znode.path())) {
@@ -161,7 +164,7 @@ final class CachedTopics {
         return topic.id().isPresent() ? topic.id() : provisionalId(topic.name());
     }
 
-    /** Those of these topics that do not have this id, as last read. */
+    /** Returns the topics that, as last read, are missing or do not have the expected id. */
     List<ObservedTopic> goneOrReplaced(Map<String, TopicId> expected) {
         List<ObservedTopic> observed = new ArrayList<>();
         expected.forEach((name, id) -> {

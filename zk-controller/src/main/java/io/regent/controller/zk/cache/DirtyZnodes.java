@@ -15,8 +15,9 @@ import java.util.Set;
 /**
  * The znodes of topics that have changed, or may have, since they were last read. Session's thread only.
  *
- * <p>A znode is taken from here when its read is sent, not when the reply comes: a change in between marks it again. They are
- * taken in the order in which they were marked. Partitions' states are kept as bits, since there may be a million of them.
+ * <p>A znode is taken from here when its read is sent, not when the reply comes: a change in between marks it again.
+ * Znodes are taken in the order in which they were marked. Partitions' states are kept as bits, since there may be a
+ * million of them.
  */
 final class DirtyZnodes {
 

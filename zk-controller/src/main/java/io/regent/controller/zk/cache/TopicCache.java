@@ -51,13 +51,19 @@ public final class TopicCache {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicCache.class);
 
-    /** Two znodes a topic, of 1 MB each at most, so that the reply fits {@link ClientConfig#MAX_REPLY_BYTES}. */
+    /**
+     * The most topics in one read. A topic has two znodes of at most 1 MB each, and the reply must fit
+     * {@link ClientConfig#MAX_REPLY_BYTES}.
+     */
     static final int TOPIC_BATCH = 50;
 
-    /** Reading this many topics in batches costs about as much as one watch event, which ZooKeeper sends by itself. */
+    /**
+     * Reading this many topics in batches costs about as much as one watch event, since ZooKeeper sends each event
+     * separately.
+     */
     private static final int TOPICS_PER_EVENT = 2;
 
-    /** States have about 100 bytes each; larger batches were no faster. */
+    /** The most partition states in one read. States have about 100 bytes each; larger batches were no faster. */
     static final int STATE_BATCH = 500;
 
     /**
@@ -68,8 +74,9 @@ public final class TopicCache {
     static final long PACE_MS = 20;
 
     /**
-     * The pause until everything has been read once, unless {@link #readWithoutPauses}: 70,000 states a second. It is shorter, as
-     * nodes start one at a time, while all nodes read at once after a broker has died.
+     * The pause before each read until everything has been read once, unless {@link #readWithoutPauses} was called. It
+     * allows 70,000 states a second. It is shorter than {@link #PACE_MS} because nodes start one at a time, whereas all
+     * nodes read at once after a broker has died.
      */
     static final long FIRST_PACE_MS = 5;
 
@@ -102,13 +109,16 @@ public final class TopicCache {
     private final BurstDetector bursts;
 
     private Phase phase = Phase.FOLLOWING;
-    /** The current session; null between two. */
+    /** The handle of the current session; null between sessions. */
     private ZkHandle handle;
 
     private int inFlight;
     private boolean pausing;
     private boolean hasReadAll;
-    /** Whether there was no active controller when the first read began, so that this node may be elected before it is done. */
+    /**
+     * Whether there was no active controller when the first read began, so that this node may be elected before that
+     * read is done.
+     */
     private boolean urgent;
     /** Whether topics are not watched at the moment, during a burst of writes. */
     private boolean watchesPaused;
@@ -136,7 +146,7 @@ public final class TopicCache {
 
     /** The session is connected again. The watches have missed the changes meanwhile. */
     public void reconnected() {
-        // A read that failed with the last connection must not delay those of this one.
+        // A read that failed with the last connection must not delay reads on the new connection.
         pausing = false;
         watchAndMarkAll();
         if (phase == Phase.ACTIVE) {
@@ -144,7 +154,10 @@ public final class TopicCache {
         }
     }
 
-    /** The only states that are read while active: they may have been repaired while they were not watched. */
+    /**
+     * Reads the unreadable states again, since they may have been repaired while they were not watched. The active
+     * controller reads no other states.
+     */
     private void readUnreadableStates() {
         for (List<PartitionId> batch : Lists.partition(cached.unreadableStates(), STATE_BATCH)) {
             List<String> paths = batch.stream().map(PartitionStateZnode::path).toList();
@@ -170,12 +183,12 @@ public final class TopicCache {
         return metrics.cachedPartitions();
     }
 
-    /** Removes the metrics. Any thread, since the session's may have stopped. */
+    /** Removes the metrics. Any thread, since the session's thread may have stopped. */
     public void removeMetrics() {
         metrics.close();
     }
 
-    /** Another node is the active controller, or none. */
+    /** Returns the cache to standby mode, because this node is no longer the active controller. */
     public void follow() {
         created.clear();
         createdWithoutId.clear();
@@ -204,7 +217,7 @@ public final class TopicCache {
         sendReads();
     }
 
-    /** This node is now the active controller, with the current image. Only if {@link #isReady}. */
+    /** This node is now the active controller, with the current image. {@link #isReady} must be true. */
     public void activate() {
         phase = Phase.ACTIVE;
         alwaysReported.clear();
@@ -256,7 +269,10 @@ public final class TopicCache {
         return phase == Phase.TAKING_OVER && handle != null && inFlight == 0 && dirty.isEmpty();
     }
 
-    /** Whether there may be changes of topics that have not been read and reported yet. Only while active. */
+    /**
+     * Whether there may be changes of topics that have not been read and reported yet. Always false unless this node is
+     * the active controller.
+     */
     public boolean isBehind() {
         return phase == Phase.ACTIVE && (watchesPaused || inFlight > 0 || !dirty.isEmptyExceptStates());
     }
@@ -276,7 +292,10 @@ public final class TopicCache {
         return cached.proposedTopicIds();
     }
 
-    /** While active: reads and reports this topic once more, since the controller could not act on an earlier report. */
+    /**
+     * Reads and reports this topic once more, since the controller could not act on an earlier report. Does nothing on
+     * a standby.
+     */
     public void reportAgain(String topic) {
         if (phase == Phase.ACTIVE) {
             alwaysReported.add(topic);
@@ -292,7 +311,7 @@ public final class TopicCache {
         scheduleRead();
     }
 
-    /** The same as {@link #created} for a topic without an id, which is reported with this provisional one. */
+    /** The same as {@link #created} for a topic without an id, which is reported with this provisional id. */
     public void createdWithoutId(String topic, TopicId provisionalId) {
         createdWithoutId.put(topic, provisionalId);
         created(topic, provisionalId);
@@ -350,7 +369,10 @@ public final class TopicCache {
         });
     }
 
-    /** Sends the reads that may be sent now. While disconnected, that is none: the reconnect marks everything. */
+    /**
+     * Sends the reads that may be sent now. Nothing is sent while disconnected, since the reconnect marks everything as
+     * dirty.
+     */
     private void sendReads() {
         if (handle == null || !session.isConnected()) {
             return;
@@ -366,7 +388,10 @@ public final class TopicCache {
         }
     }
 
-    /** Whether reads would be wasted: a standby reads everything again when its watches resume, or when it wins without any. */
+    /**
+     * Whether reads would be wasted: a standby reads everything again when its watches resume, or when it wins an
+     * election without watches.
+     */
     private boolean areReadsWasted() {
         return (watchesPaused || watches.areUnsupported()) && phase == Phase.FOLLOWING;
     }

@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
 public final class Healer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Healer.class);
 
-    /** Keeps a lasting fault from filling the log. */
+    /** The pause after a failed check. It keeps a lasting fault from filling the log. */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
 
-    /** Longer than the timeouts of the requests for sizes. */
+    /** The time limit for querying the disks of all brokers. It exceeds the timeouts of the single requests. */
     private static final long DISKS_TIMEOUT_MS = 120_000;
 
     private final ScheduledExecutorService thread =

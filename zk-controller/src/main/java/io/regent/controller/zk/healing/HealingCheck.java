@@ -86,7 +86,10 @@ public final class HealingCheck {
 
     private int term = -1;
 
-    /** Weak, so that a node that resigns does not keep its image. */
+    /**
+     * The image from which {@link #lastDamage} was computed. The reference is weak, so that a node that resigns does
+     * not keep its image.
+     */
     private WeakReference<ClusterImage> examined = new WeakReference<>(ClusterImage.EMPTY);
 
     private Damage lastDamage = Damage.of(ClusterImage.EMPTY);
@@ -96,7 +99,7 @@ public final class HealingCheck {
 
     private Optional<Planned> planned = Optional.empty();
 
-    /** Since the term began or the last plan was computed. */
+    /** The time since the term began or the last plan was computed. */
     private final Stopwatch sincePlanning;
 
     private final Stopwatch sinceElection;
@@ -113,7 +116,7 @@ public final class HealingCheck {
     public CompletableFuture<Void> run() {
         LoopStatus status = ports.controller().get();
         ClusterImage image = status.image();
-        // The image is complete once the takeover has recorded its epoch there.
+        // The image is complete once the takeover has recorded its epoch in the known brokers.
         if (!status.active() || image.knownBrokers().controllerEpoch() != status.knownEpoch()) {
             return completedFuture(null);
         }
@@ -136,7 +139,10 @@ public final class HealingCheck {
                         isCurrent -> isIdle = isCurrent && damage.dead().isEmpty(), ports.thread());
     }
 
-    /** Unreadable marks may hide a broker in maintenance. The page and the commands name the znode. */
+    /**
+     * Whether healing may act on what was read. It must not while a znode is unreadable, since unreadable marks may
+     * hide a broker in maintenance. The live page and the commands name that znode.
+     */
     private boolean mayAct(Read read) {
         boolean isTooEarly = HealingDecision.needsSettledTerm(read.before())
                 && sinceElection.elapsed().toMillis() < HealingDecision.SETTLE_MS;
@@ -158,7 +164,7 @@ public final class HealingCheck {
         return status.active() && status.knownEpoch() == term;
     }
 
-    /** Returns whether the stored report is current. */
+    /** Decides and carries out the decision. Returns whether the stored report is current afterwards. */
     private CompletableFuture<Boolean> act(ClusterImage image, Damage damage, Read read) {
         OperationZnodes.Stored stored = read.operations();
         HealingDecision decision = new HealingDecision(
@@ -234,13 +240,17 @@ public final class HealingCheck {
                 : completedFuture(true);
     }
 
-    /** A stored estimate stays while its plan runs, and until this term has one for the same brokers. */
+    /**
+     * Adds the estimate to the report. The stored estimate is kept while its plan runs, and until this term has
+     * computed a new estimate for the same brokers.
+     */
     private HealingReport withEstimate(HealingReport report, Inputs inputs, HealingReport before) {
         Optional<Estimate> fresh =
                 planned.filter(last -> last.inputs().equals(inputs)).map(Planned::estimate);
         boolean isHealing = !report.brokers(Verdict.HEALING).isEmpty();
         if (fresh.isPresent() && (!isHealing || !report.brokers(Verdict.DUE).isEmpty())) {
-            // Brokers that are due would have a plan by now if it had any move.
+            // Brokers that are still due cannot be healed: if the planner had found any move, their plan would have
+            // started.
             return report.replace(Verdict.DUE, Verdict.IMPOSSIBLE).withEstimate(fresh);
         }
         return report.withEstimate(
@@ -273,7 +283,7 @@ public final class HealingCheck {
     }
 
     private void started(Plan plan, Inputs inputs, Estimate estimate) {
-        // If this plan gets stuck, the same inputs would only give it again.
+        // Remember the inputs: if this plan gets stuck, planning with the same inputs would only produce the same plan.
         planned = Optional.of(new Planned(inputs.withOpenPlan(plan.head().id()), estimate));
         inputs.openPlanId()
                 .ifPresent(id -> LOG.warn("Healing replaces plan {}, and takes over its remaining moves", id));
@@ -298,7 +308,7 @@ public final class HealingCheck {
                         ports.thread());
     }
 
-    /** Logs what is new in the report if it was stored, and returns whether it was. */
+    /** Logs the changes in the report if it was stored. Returns {@code isStored}. */
     private static boolean logChanges(boolean isStored, HealingReport before, HealingReport next) {
         if (!isStored) {
             return false;

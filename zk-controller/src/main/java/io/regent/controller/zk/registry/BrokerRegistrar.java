@@ -45,12 +45,18 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     /** The delay before another attempt after a failure. */
     private static final long RETRY_MS = 1_000;
 
-    /** How often in a row an attempt that lost a race with another client is repeated without that delay. */
+    /**
+     * How often in a row an attempt that lost a race with another client is repeated without waiting for
+     * {@link #RETRY_MS}.
+     */
     private static final int MAX_IMMEDIATE_RETRIES = 3;
 
     /** Is notified of changes of the registration, on the session's thread. */
     public interface Listener {
-        /** This node holds a registration with a new epoch. Not called for one that {@link #registerAgain} is about to replace. */
+        /**
+         * This node holds a registration with a new epoch. Not called for a registration that {@link #registerAgain} is
+         * about to replace.
+         */
         void registered(long epoch);
 
         /**
@@ -67,7 +73,10 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     private final Succession succession;
     private final CompletableFuture<Long> firstEpoch = new CompletableFuture<>();
 
-    /** A single instance, since ZooKeeper's client keeps each watcher that it gets until the session ends. */
+    /**
+     * The watcher of the registration. One instance is reused, since ZooKeeper's client keeps each watcher that it gets
+     * until the session ends.
+     */
     private final Watcher watcher = this::changed;
 
     private volatile long epoch = -1;
@@ -119,7 +128,8 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     /**
      * Registers the broker, and keeps it registered.
      *
-     * @param broker its mark is that of the first registration, and unclean if absent. Later marks name the epoch before them
+     * @param broker the registration. Its mark is used the first time, and a missing mark means an unclean start. The
+     *     mark of each later registration names the previous epoch
      * @return the first broker epoch; fails with {@link IllegalStateException} if another live broker has the id
      */
     public CompletableFuture<Long> register(BrokerRegistration broker) {
@@ -168,7 +178,10 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         return heldBy != null && session.handle().filter(now -> now == heldBy).isPresent();
     }
 
-    /** Removes the registration and does not register again. The future completes when it is removed, or cannot be. */
+    /**
+     * Removes the registration and does not register again. The future completes when the removal has succeeded or
+     * failed.
+     */
     public CompletableFuture<Void> unregister() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         session.thread().execute(() -> {
@@ -181,7 +194,10 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         return done;
     }
 
-    /** ZooKeeper serves this after a registration still in flight. Removes only the registration and the mark of this session. */
+    /**
+     * Removes the registration and the mark if this session owns them. ZooKeeper serves the removal after any
+     * registration that is still in flight.
+     */
     private void remove(ZkHandle handle, CompletableFuture<Void> done, int retries) {
         Calls.then(
                 read(handle)
@@ -252,7 +268,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         working = true;
         checkAgain = false;
         ZkHandle handle = session.handle().get();
-        // After a reconnect, this server may not have applied yet what the previous one did.
+        // After a reconnect, this server may not have caught up with the previous server yet.
         Calls.then(
                 handle.sync(path()).thenCompose(synced -> read(handle)),
                 found -> settle(handle, found),
@@ -267,7 +283,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         return marks ? RegistrationMarks.marksOf(handle, wanted.id()) : CompletableFuture.completedFuture(List.of());
     }
 
-    /** The registration under the id, and the marks of this and earlier ones. */
+    /** The registration under the id, and the marks of that registration and of earlier registrations. */
     private record Found(Optional<Znode> registration, List<Znode> marks) {
 
         Found ownedBy(ZkHandle handle) {
@@ -346,7 +362,10 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         }
     }
 
-    /** A broker's registration has Kafka's format, so its locks are in its mark. */
+    /**
+     * Encodes the registration. A controller-only node includes its process locks. A broker's registration must have
+     * Kafka's format, so a broker stores its locks in its mark.
+     */
     private byte[] encode(BrokerRegistration node) {
         return parent.equals(RegentNodeZnodes.CONTROLLERS)
                 ? ProcessLocksField.encode(node, evidence.locks())
@@ -367,7 +386,8 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     /**
      * Creates and sets the znode in one multi, as Kafka does: only the reply to the set contains the czxid.
      *
-     * @param previousEpoch the last epoch that this process is known to have held, or -1. If it held a later one unknowingly, the controller treats the broker as restarted, which is safe
+     * @param previousEpoch the last epoch that this process is known to have held, or -1. If the process held a later
+     *     epoch unknowingly, the controller treats the broker as restarted, which is safe
      */
     private void create(ZkHandle handle, List<Op> before, long previousEpoch) {
         ownSessions.add(handle.sessionId());
@@ -399,7 +419,10 @@ public final class BrokerRegistrar implements ZkSession.Listener {
                 : wanted.mark().orElse(new RegistrationMark(RegistrationMark.UNCLEAN));
     }
 
-    /** Without a mark the registration works too, but if this broker dies, it is removed only when its session expires. */
+    /**
+     * Creates the parent of the marks, or else registers without a mark. If a broker without a mark dies, its
+     * registration is removed only when its session expires.
+     */
     private void createParentOfMarks(ZkHandle handle) {
         Calls.then(
                 RegistrationMarks.createParent(handle),

@@ -14,7 +14,7 @@ import org.apache.curator.framework.CuratorFramework;
  */
 public final class ClusterSearch {
 
-    /** The most paths below the root to check for clusters, which the error message suggests. */
+    /** The most children of the root that are searched for other clusters to suggest in the error message. */
     private static final int MAX_PATHS = 100;
 
     private ClusterSearch() {}

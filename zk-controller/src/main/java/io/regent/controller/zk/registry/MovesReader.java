@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public record MovesReader(ZkHandle handle) {
     private static final Logger LOG = LoggerFactory.getLogger(MovesReader.class);
 
-    /** None if a chunk is missing or cannot be parsed. */
+    /** Returns the plan's moves, or an empty list if a chunk is missing or cannot be parsed. */
     public CompletableFuture<List<Move>> read(PlanHead head) {
         return handle.children(PlanZnodes.chunksPath(head.id()))
                 .thenCompose(chunks -> chunks.size() < Math.ceilDiv(head.moveCount(), PlanZnodes.MOVES_PER_CHUNK)

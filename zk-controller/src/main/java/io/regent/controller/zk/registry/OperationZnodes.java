@@ -63,7 +63,7 @@ public final class OperationZnodes {
 
     private final ZkSession session;
 
-    /** Who would execute a plan and respect the marks. */
+    /** The kind of the active controller, which decides whether plans are executed and marks are respected. */
     public enum ControllerKind {
         NONE,
         REGENT,
@@ -74,7 +74,7 @@ public final class OperationZnodes {
      * The state at one moment.
      *
      * @param controllerKind for a moment after its election, a Regent controller counts as Kafka's
-     * @param unreadable why znodes among these cannot be parsed; they count as empty
+     * @param unreadable the reason for each znode that cannot be parsed. Such a znode counts as empty
      */
     public record Stored(
             ZnodeCopy<BrokerMarks> marksZnode,
@@ -121,7 +121,10 @@ public final class OperationZnodes {
                                 .orElseGet(TreeMap::new));
     }
 
-    /** The rates of other clients that are below that of this plan, the lowest first. A plan without a rate throttles no replica, and has none. */
+    /**
+     * The throttle rates that other clients have set below this plan's rate, lowest first. Empty for a plan without a
+     * rate, which throttles no replica.
+     */
     public CompletableFuture<List<ForeignRate>> lowerRates(PlanHead head) {
         if (head.bytesPerSecond().isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
@@ -142,7 +145,7 @@ public final class OperationZnodes {
                 copy(read.get(3), ControllerZnode::decode, unreadable).content();
         Optional<Integer> epoch =
                 copy(read.get(4), ControllerEpochZnode::decode, unreadable).content();
-        // Each term of Regent's begins by writing its epoch there.
+        // A Regent controller begins each term by writing its epoch to the znode of the known brokers.
         Optional<Integer> regentsEpoch = copy(read.get(5), KnownBrokersZnode::decode, unreadable)
                 .content()
                 .map(KnownBrokers::controllerEpoch);
@@ -181,12 +184,15 @@ public final class OperationZnodes {
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
     }
 
-    /** Replaces the marks. False, and nothing written, if they have changed since they were read. */
+    /** Replaces the marks. Returns false and writes nothing if the marks have changed since they were read. */
     public CompletableFuture<Boolean> setMarks(Stored read, BrokerMarks next) {
         return swap(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.encode(next), List.of());
     }
 
-    /** Replaces the head of the same plan. False, and nothing written, if it has changed since it was read. */
+    /**
+     * Replaces the head of the current plan. Returns false and writes nothing if the head has changed since it was
+     * read.
+     */
     public CompletableFuture<Boolean> setHead(Stored read, PlanHead next) {
         return swap(PlanZnodes.HEAD, read.headZnode(), PlanZnodes.encode(next), List.of());
     }
@@ -194,7 +200,8 @@ public final class OperationZnodes {
     /**
      * Stores a new plan together with the marks. False if the plan or the marks have changed since they were read.
      *
-     * @param read an open plan in it is replaced. The new plan should then cover its running moves, which otherwise lose their throttles
+     * @param read the state that was read. If it has an open plan, the new plan replaces that plan and should cover its
+     *     running moves, which otherwise lose their throttles
      */
     public CompletableFuture<Boolean> storePlan(Stored read, Plan plan, BrokerMarks marks) {
         return storePlan(read, plan, marks, List.of());
@@ -218,12 +225,18 @@ public final class OperationZnodes {
                                 .thenApply(done -> isStored)));
     }
 
-    /** Another command may have paused a plan between a write whose reply was lost and its repetition. */
+    /**
+     * Whether the stored head belongs to this plan. Its content may differ from what was written, because another
+     * command may have paused the plan between a write whose reply was lost and its repetition.
+     */
     private CompletableFuture<Boolean> isLastPlan(String id) {
         return read().thenApply(now -> now.head().map(PlanHead::id).equals(Optional.of(id)));
     }
 
-    /** Deletes what a command or a controller that died has left behind. If that fails, the next plan tries again. */
+    /**
+     * Deletes the moves of these plans, which a command or a controller may have left behind when it died. If the
+     * deletion fails, storing the next plan tries again.
+     */
     private CompletableFuture<Boolean> deleteChunks(List<String> planIds) {
         return RetriedCall.call(
                         session,
@@ -246,7 +259,7 @@ public final class OperationZnodes {
                         .thenApply(znode -> copy(znode, HealingZnode::decode, new ArrayList<>())));
     }
 
-    /** Replaces the report of healing. False, and nothing written, if it has changed since it was read. */
+    /** Replaces the healing report. Returns false and writes nothing if the report has changed since it was read. */
     public CompletableFuture<Boolean> setHealing(ZnodeCopy<HealingReport> read, HealingReport next) {
         return swap(HealingZnode.PATH, read, HealingZnode.encode(next), List.of());
     }
@@ -258,7 +271,10 @@ public final class OperationZnodes {
                 read, plan, read.marks(), List.of(write(HealingZnode.PATH, report, HealingZnode.encode(next))));
     }
 
-    /** Cancels the open plan and replaces the report in one write. False, and nothing written, if either has changed since it was read. */
+    /**
+     * Cancels the open plan and replaces the report in one write. Returns false and writes nothing if either has
+     * changed since it was read.
+     */
     public CompletableFuture<Boolean> cancelHealing(Stored read, ZnodeCopy<HealingReport> report, HealingReport next) {
         PlanHead cancelled = read.openPlan().orElseThrow().withCommand(PlanHead.Command.CANCEL);
         return swap(
@@ -287,8 +303,8 @@ public final class OperationZnodes {
     }
 
     /**
-     * Has the controller elect the preferred leaders of these partitions, whether it is Regent's or Kafka's. False if an earlier request
-     * is still pending.
+     * Asks the controller, Regent's or Kafka's, to elect the preferred leaders of these partitions. Returns false if an
+     * earlier request is still pending.
      *
      * @param partitions at most {@link PlanZnodes#MOVES_PER_CHUNK}
      */
@@ -296,13 +312,16 @@ public final class OperationZnodes {
         return create(PreferredElectionZnode.PATH, PreferredElectionZnode.encode(partitions));
     }
 
-    /** False if the znode exists. */
+    /** Creates a persistent znode. Returns false if the znode already exists. */
     private CompletableFuture<Boolean> create(String path, byte[] data) {
         return RetriedCall.call(
                 session, handle -> applied(handle, List.of(ZnodeAcls.create(path, data, CreateMode.PERSISTENT))));
     }
 
-    /** A repeated write conflicts with the one whose reply was lost, so the znode's content decides. */
+    /**
+     * Writes the znode if it is unchanged since it was read. A write that is repeated after a lost reply conflicts with
+     * itself, so a conflict counts as success if the znode has the wanted content.
+     */
     private CompletableFuture<Boolean> swap(String path, ZnodeCopy<?> read, byte[] data, List<Op> others) {
         List<Op> ops = Stream.concat(Stream.of(write(path, read, data)), others.stream())
                 .toList();

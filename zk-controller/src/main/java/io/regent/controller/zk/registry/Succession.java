@@ -25,18 +25,20 @@ import org.slf4j.LoggerFactory;
  * <p>While the other process has a session:
  *
  * <ul>
- *   <li>If it stored a lock that this process holds, it is dead. Its registration is replaced at once if the {@link NextController}
- *       notices the restart. Otherwise this process waits for the end of that session, however long it takes.
- *   <li>If another process listens at its address, it is running or paused, and the id is taken.
- *   <li>Otherwise it may be either, as after a reboot. Its session gets the time in which that of a dead process ends, and then the id
- *       is taken.
+ *   <li>If the other process stored a lock that this process holds, it is dead. Its registration is replaced at once if
+ *       the {@link NextController} notices the restart. Otherwise this process waits for the end of that session,
+ *       however long it takes.
+ *   <li>If something else listens at its address, the other process is running or paused, and the id is taken.
+ *   <li>Otherwise the other process may be dead or alive, as after a reboot. This process waits as long as the session
+ *       of a dead process can last. If the session still exists then, the id is taken.
  * </ul>
  *
- * <p>If a controller has removed the registration of a process that is not shown to be alive, this one registers at once.
+ * <p>If a controller has removed the registration of a process that is not shown to be alive, this process registers at
+ * once.
  *
- * <p>A broker that has waited for a session would register within milliseconds of its end. If the controller died with the broker, the
- * next one would then never see the broker absent. So the broker also waits until it has lost its {@link StoredRoles}, for at most the
- * time in which the session of a dead controller ends.
+ * <p>A broker that has waited for a session would register within milliseconds of its end. If the controller died with
+ * the broker, the next controller would then never see the broker absent. So the broker also waits until it has lost
+ * its {@link StoredRoles}, for at most the time in which the session of a dead controller ends.
  */
 final class Succession {
 
@@ -54,18 +56,21 @@ final class Succession {
     }
 
     /**
-     * What other processes have under the id.
+     * The znodes that other processes hold under the id.
      *
      * @param marks see {@link RegistrationMarks}
      */
     record Others(Optional<Znode> registration, List<Znode> marks) {
 
-        /** The registration, or else the mark of the last one. */
+        /** The registration, or if there is none, the newest mark. */
         Optional<Znode> latest() {
             return registration.or(() -> marks.stream().max(Comparator.comparingLong(Znode::czxid)));
         }
 
-        /** The znode in which the process that created this one has stored its locks. */
+        /**
+         * Returns the znode that holds the locks of the process behind {@code created}: the mark that was created with
+         * it, or else that znode itself.
+         */
         Znode withLocks(Znode created) {
             return marks.stream()
                     .filter(mark -> mark.czxid() == created.czxid())
@@ -150,7 +155,10 @@ final class Succession {
         roles = Optional.empty();
     }
 
-    /** ZooKeeper starts the timeouts of all sessions again when it elects a leader, which a new connection may be a sign of. */
+    /**
+     * Restarts the wait. A new connection may mean that ZooKeeper has elected a leader, which restarts the timeouts of
+     * all sessions.
+     */
     void reconnected() {
         awaitedSinceMs = thread.nowMs();
     }
@@ -159,7 +167,10 @@ final class Succession {
         return parent.equals(BrokerZnode.PARENT);
     }
 
-    /** A node registers as preferred only after it has got the id, so it needs no further evidence there. */
+    /**
+     * Whether the znode's creator is dead, because this process holds one of its locks. A registration as preferred
+     * needs no such evidence, since a node makes it only after it has obtained the id.
+     */
     private boolean isDead(Znode withLocks) {
         try {
             return parent.equals(RegentNodeZnodes.PREFERRED)
@@ -170,7 +181,10 @@ final class Succession {
         }
     }
 
-    /** The endpoints of the other process. If ZooKeeper does not have them, they are assumed to be those of this one. */
+    /**
+     * The endpoints of the other process. If ZooKeeper does not have them, they are assumed to be those of this
+     * process.
+     */
     private static List<Endpoint> endpoints(BrokerRegistration self, Others others) {
         try {
             return others.registration().isEmpty()
@@ -255,7 +269,7 @@ final class Succession {
         return FREE;
     }
 
-    /** Returns whether this wait is new. */
+    /** Begins to wait for {@code next}. Returns false if that wait has already begun. */
     private boolean begin(Awaited next) {
         if (awaited == next) {
             return false;

@@ -10,23 +10,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a broker may accept writes as a leader. Regent's controller replaces a suspected leader by another member of the
- * ISR, and may be unable to notify it. Apache Kafka's controller does not, so under it the fence never closes.
+ * Decides whether a broker may accept writes as a leader. Regent's controller replaces a suspected leader with another
+ * member of the ISR, and may be unable to notify the old leader. The fence stops the old leader from acknowledging
+ * records that it would later have to truncate.
  *
- * <p>The fence has three states:
+ * <p>Each partition has a {@link LeaderConfirmation} from the last request that named this broker as its leader. The
+ * state of the fence decides which confirmations count. While the fence is <i>Open</i>, as it is at the start, all
+ * count. While it is <i>Closed</i>, none counts. Once it is <i>Reopened</i>, only those count that were sent for the
+ * new registration or term. These are the transitions:
+ *
+ * <pre>
+ * Open or Reopened to
+ *   Closed    when the broker is reported as silent and another Regent node is the controller
+ *   Closed    when the broker has lost its registration and the controller is not Kafka's
+ *   Reopened  when the broker gets a lower broker epoch, as after a restore of ZooKeeper
+ *
+ * Closed to
+ *   Reopened  for the new broker epoch, when the broker registers and no renewal is due
+ *   Reopened  for the new term, when one of Apache Kafka's brokers becomes the controller
+ * </pre>
+ *
+ * <p>A renewal becomes due if the broker is reported while the fence is closed. Once the reports have ended and a
+ * Regent controller is known, the fence has the broker register again, and the controller then sends all its roles. No
+ * renewal is made under Kafka's controller, which would treat it as a restart and might elect a replica outside the
+ * ISR. That controller sends all roles anyway when it takes over.
+ *
+ * <p>A partition whose confirmation does not count still accepts writes if no other member of its ISR can have taken
+ * over. To decide that, the fence records for each other broker which confirmations counted when that broker was last
+ * live.
+ *
+ * <p>These invariants hold:
  *
  * <ul>
- *   <li><i>Open</i>, at the start: every role counts.
- *   <li><i>Closed</i>: no role counts. The fence closes when the broker is reported while another Regent node is the controller, or
- *       has lost its registration while the controller is not Kafka's.
- *   <li><i>Reopened</i>: a role counts if the controller has sent it since. Under Regent's controller the broker registers again when
- *       the reports have ended, and roles for the new broker epoch count. Kafka's controller would take that for a restart, and might
- *       elect a replica outside the ISR. It sends all roles when it takes over, so the roles of its term count instead.
+ *   <li>The fence is never closed under Kafka's controller, which does not replace a leader on suspicion.
+ *   <li>The fence never returns to Open, and no timer reopens it.
+ *   <li>A closing stays in force for a partition until a controller confirms the leadership, even if the broker that
+ *       may have taken over has died since.
+ *   <li>A partition whose ISR holds only this broker is never fenced.
  * </ul>
- *
- * <p>A role that does not count still allows writes if no other member of the ISR can have taken over. So the fence records for each
- * other broker which roles counted when that broker was last live. An earlier closing thereby stays in force for a partition that was
- * never confirmed, even if its new leader has died since.
  *
  * <p>{@link #allowsWrites} is thread-safe; all other methods are for the session's thread.
  */
@@ -34,7 +55,10 @@ public final class WriteFence implements BrokerRegistrar.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(WriteFence.class);
 
-    /** The confirmations that count: those for this broker epoch or a later one, and those from this term or a later one. */
+    /**
+     * Defines which confirmations count: those for this broker epoch or a later epoch, and those from this term or a
+     * later term.
+     */
     private record Threshold(long brokerEpoch, int controllerId, int controllerEpoch) {
         static final Threshold OPEN = ofRegistration(Long.MIN_VALUE);
         static final Threshold CLOSED = ofRegistration(Long.MAX_VALUE);
@@ -47,7 +71,9 @@ public final class WriteFence implements BrokerRegistrar.Listener {
             return new Threshold(Long.MAX_VALUE, standing.controllerId(), standing.controllerEpoch());
         }
 
-        /** The id is compared because the epoch may be that of the previous controller: see {@link Standing}. */
+        /**
+         * The controller id is compared because the epoch may be that of the previous controller: see {@link Standing}.
+         */
         boolean isMetBy(LeaderConfirmation confirmation) {
             return confirmation.brokerEpoch() >= brokerEpoch
                     || confirmation.controllerEpoch() > controllerEpoch
@@ -60,7 +86,10 @@ public final class WriteFence implements BrokerRegistrar.Listener {
 
     private volatile Threshold current = Threshold.OPEN;
 
-    /** For each other broker, the threshold when it was last live. Immutable, and written before {@link #current}. */
+    /**
+     * For each other broker, the threshold that applied when that broker was last live. The map is immutable, and is
+     * written before {@link #current}.
+     */
     private volatile Map<Integer, Threshold> bySuccessor = Map.of();
 
     private Standing standing = Standing.UNKNOWN;

@@ -23,7 +23,8 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads a cluster once, with the readers of {@link ZkStore}, but without an election. Any thread; the work is done on the session's.
+ * Reads a cluster once, with the readers of {@link ZkStore}, but without an election. Any thread; the work is done on
+ * the session's thread.
  */
 public final class ClusterReader {
     private final ReadOnlySession session;
@@ -50,7 +51,7 @@ public final class ClusterReader {
         this.nodeId = nodeId;
     }
 
-    /** Fails as {@link RetriedCall#call}. */
+    /** Reads the registered nodes and the controller. The future fails as that of {@link RetriedCall#call} does. */
     public CompletableFuture<Members> members() {
         ZnodeReader reader = new ZnodeReader(badZnodes);
         AdminZnodeReaders admin = new AdminZnodeReaders(reader, nodeId);
@@ -77,8 +78,8 @@ public final class ClusterReader {
     }
 
     /**
-     * What this term would begin with. Like a node, it repeats reads that fail, so the caller must limit its wait. Completing the future
-     * stops the reading.
+     * Reads the state that this term would begin with. Failed reads are repeated, as on a node, so the caller must
+     * limit its wait. Completing the future stops the reading.
      */
     public CompletableFuture<StoreEvent.Loaded> load(Term term) {
         Load load = new Load(term);
@@ -157,7 +158,7 @@ public final class ClusterReader {
             result.completeExceptionally(new IllegalStateException(reason));
         }
 
-        // The cache reports the rest only to an active controller.
+        // The cache calls the remaining methods only on an active controller.
 
         @Override
         public void caughtUp() {}

@@ -91,7 +91,10 @@ final class Committer {
         }
     }
 
-    /** Looks up znodes where the writes need it. That happens after all earlier writes were sent, so that it sees them; later ones wait. */
+    /**
+     * Sends a commit, after looking up any znodes that its writes depend on. The look-up follows all earlier writes, so
+     * that it sees their effect. Later commits wait until it is done.
+     */
     private void begin(Waiting next) {
         if (!WriteExpansion.isNeeded(next.writes())) {
             send(next.ticket(), List.of(WriteExpansion.direct(next.writes())));

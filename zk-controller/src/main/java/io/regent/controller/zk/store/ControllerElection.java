@@ -24,19 +24,20 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
 /**
- * Runs for controller as Apache Kafka 3.9 does: one multi creates {@code /controller} and raises {@code /controller_epoch} from the
- * version that was read. The same multi counts the term as Regent's in {@link TermCountZnode}, unless that is missing or may not be
- * written.
+ * Runs for controller as Apache Kafka 3.9 does: one multi creates {@code /controller} and raises
+ * {@code /controller_epoch} from the version that was read. The same multi counts the term as Regent's in
+ * {@link TermCountZnode}, unless that znode is missing or may not be written.
  *
- * <p>If the reply is lost, the owner of {@code /controller} shows who won. A {@code /controller} is stale if this session owns it
- * while it runs for controller, or if an earlier process of this broker created it. Then it is replaced in the same multi
- * (KAFKA-13407). Session's thread only.
+ * <p>If the reply is lost, the owner of {@code /controller} shows who won. A {@code /controller} is stale if this
+ * session owns it while it runs for controller, or if an earlier process of this broker created it. A stale znode is
+ * replaced in the same multi (KAFKA-13407). Session's thread only.
  */
 final class ControllerElection {
 
     /**
-     * The most conflicts with other candidates in one election. Then the controller's loop pauses before the next. A lost connection is no
-     * conflict: the client paces its reconnects, and the end of the session ends the election.
+     * The most conflicts with other candidates in one election. Then the controller's loop pauses before the next
+     * election. A lost connection is no conflict: the client paces its reconnects, and the end of the session ends the
+     * election.
      */
     private static final int MAX_CONFLICTS = 5;
 
@@ -105,7 +106,8 @@ final class ControllerElection {
             replaceable = OptionalInt.of(dead);
             conflicts = 0;
             claimIfFree(handle, Optional.of(controller), Optional.of(epoch), true);
-            // If a later attempt finds a controller, it is another one, or the same broker restarted.
+            // A controller that a later attempt finds must not be replaced: it is another node, or the same broker
+            // after a restart.
             replaceable = OptionalInt.empty();
         });
     }
@@ -174,7 +176,10 @@ final class ControllerElection {
         return owner.isPresent() && owner.getAsInt() == brokerId && idIsOurs.getAsBoolean();
     }
 
-    /** The ZooKeeper-mode controller in {@code /controller}; empty if it is invalid, or a KRaft controller, which is never replaced. */
+    /**
+     * The ZooKeeper-mode controller in {@code /controller}; empty if the znode is invalid or names a KRaft controller,
+     * which is never replaced.
+     */
     private OptionalInt owner(Znode controller) {
         return content(controller)
                 .filter(content -> !content.isKRaft())
@@ -199,13 +204,16 @@ final class ControllerElection {
         highestEpoch = Math.max(highestEpoch, epoch);
     }
 
-    /** After ZooKeeper was restored from a backup, the stored epoch may be lower than one that brokers know, and they reject lower epochs. */
+    /**
+     * Returns an epoch above every epoch seen so far. After ZooKeeper was restored from a backup, the stored epoch may
+     * be lower than the epoch that brokers know, and brokers reject lower epochs.
+     */
     private int epochAfter(int epoch) {
         epochSeen(epoch);
         return highestEpoch < Integer.MAX_VALUE ? highestEpoch + 1 : epoch + 1;
     }
 
-    /** @param counts whether to try to count the term */
+    /** @param counts whether the multi also counts the term in {@link TermCountZnode} */
     private void claim(ZkHandle handle, int epoch, int epochVersion, List<Op> removal, boolean counts) {
         int nextEpoch = epochAfter(epoch);
         List<Op> claim = new ArrayList<>(removal);
@@ -239,7 +247,10 @@ final class ControllerElection {
         outcome.won(term);
     }
 
-    /** Reads whether the multi took effect. It may have been applied by another server, so this one syncs first. */
+    /**
+     * Reads whether the multi took effect. Another server may have applied the multi, so the current server is synced
+     * first.
+     */
     private void readBack(ZkHandle handle, int claimedEpoch) {
         Calls.then(
                 handle.sync(ControllerZnode.PATH)

@@ -239,7 +239,10 @@ final class ControllerWatches {
         }
     }
 
-    /** Adds a request that the active controller carries out and then deletes. A new term gets all pending ones. */
+    /**
+     * Watches a znode for requests that the active controller carries out and then deletes. A new term gets all pending
+     * requests.
+     */
     private void addRequest(String path, Function<ZkHandle, CompletableFuture<Optional<Event>>> reader) {
         requests.add(added(new WatchedZnode<>(
                 path, AddWatchMode.PERSISTENT, session, Optional.empty(), reader, this::reportRequest)));
@@ -314,7 +317,10 @@ final class ControllerWatches {
         return controller.last().map(Znode::czxid);
     }
 
-    /** The end of a deregistered broker's session changes nothing under {@code /brokers/ids}. */
+    /**
+     * Reads the brokers again if a changed mark may matter. When the session of a deregistered broker ends, only its
+     * mark disappears, and nothing changes under {@code /brokers/ids}.
+     */
     private void marksRead(List<String> names) {
         if (!brokers.isCurrent() || !brokers.last().deregistered().isEmpty()) {
             brokers.readAgain();

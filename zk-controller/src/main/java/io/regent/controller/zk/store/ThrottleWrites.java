@@ -36,7 +36,10 @@ import org.slf4j.LoggerFactory;
 final class ThrottleWrites {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottleWrites.class);
 
-    /** With the record, which is in each multi, this stays below ZooKeeper's limit. A larger configuration goes alone. */
+    /**
+     * The most bytes of configurations in one multi. Together with the record of throttles, a multi then stays below
+     * ZooKeeper's limit. A larger configuration gets a multi of its own.
+     */
     private static final int MAX_CONFIG_BYTES = 256 * 1024;
 
     private static final String BROKER_DEFAULTS =
@@ -62,7 +65,7 @@ final class ThrottleWrites {
             ThrottleWrites writes = new ThrottleWrites(wanted, record);
             List<String> paths =
                     List.copyOf(new TreeSet<>(Sets.union(wanted.configs().keySet(), writes.owned.keySet())));
-            // One by one, since configurations can be large.
+            // Read the configurations one by one, since they can be large.
             return Calls.pipeline(paths, maxInFlight, handle::read)
                     .thenCombine(
                             handle.read(BROKER_DEFAULTS),
@@ -85,7 +88,7 @@ final class ThrottleWrites {
         try {
             return ConfigZnode.decode(BROKER_DEFAULTS, znode.map(Znode::data).orElse(new byte[0]));
         } catch (BadZnodeException e) {
-            // Brokers cannot read it either, so it limits nothing.
+            // Brokers cannot parse these defaults either, so no default rate applies.
             return Map.of();
         }
     }
@@ -95,7 +98,8 @@ final class ThrottleWrites {
             try {
                 change(paths.get(i), configs.get(i), defaults);
             } catch (BadZnodeException e) {
-                // Brokers cannot read it either, and the topic cache or the watch on brokers has reported it.
+                // Brokers cannot parse this configuration either. The topic cache or the watch on brokers has already
+                // reported it.
                 owned.remove(paths.get(i));
             }
         }
@@ -123,7 +127,8 @@ final class ThrottleWrites {
         if (!after.equals(before)) {
             byte[] data = ConfigZnode.encode(after);
             if (data.length > WriteLimits.MAX_ZNODE_BYTES) {
-                // A write that ZooKeeper rejects would end each term.
+                // Skip the throttle: ZooKeeper would reject a write of this size, which would end one term after
+                // another.
                 return;
             }
             write(path, znode, data);
@@ -155,7 +160,10 @@ final class ThrottleWrites {
                 ConfigChangeZnode.SEQUENCE_PATH, ConfigChangeZnode.encode(entity), CreateMode.PERSISTENT_SEQUENTIAL));
     }
 
-    /** Each multi expects the record's version after the one before, so it fails if that one has. */
+    /**
+     * Completes a multi with the write of the record. Each multi expects the record's version that the previous multi
+     * leaves, so it fails if the previous multi has failed.
+     */
     private void closeMulti() {
         byte[] record = owned.isEmpty() ? new byte[0] : ThrottlesZnode.encode(owned);
         boolean exists = recordVersion != ZnodeCopy.ABSENT;

@@ -73,7 +73,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     private boolean prepared;
     private boolean started;
     private boolean closed;
-    /** Writes for this node's term; null while it is not the active controller. */
+    /** Writes the commits of this node's term; null while this node is not the active controller. */
     private Committer committer;
 
     /** The writes of the commits that are not durable yet, by ticket. */
@@ -134,7 +134,10 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         });
     }
 
-    /** This node is only a controller, and lists itself like this for brokers that need it; see {@link ControllerListing}. */
+    /**
+     * Sets the registration under which this controller-only node is listed for old brokers; see
+     * {@link ControllerListing}.
+     */
     public void listForOldBrokers(BrokerRegistration self) {
         session.thread().execute(() -> listing.listAs(self));
     }
@@ -240,8 +243,8 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                 return;
             }
             endTerm();
-            // The listing goes first, so that the next controller never sees it. If it is gone already, /controller
-            // must still go.
+            // Remove the listing first, so that the next controller never sees it. Use a separate multi, so that
+            // /controller is removed even if the listing is already gone.
             listing.removal().forEach(op -> remove(guarded(term.epochVersion(), List.of(op))));
             // If the removal fails, the next election of this session replaces the znode.
             remove(guarded(term.epochVersion(), List.of(Op.delete(ControllerZnode.PATH, -1))));
@@ -253,7 +256,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         session.thread().execute(() -> removeController(controllerId, watches.controllerCreation()));
     }
 
-    /** @param creation identifies the dead controller's term, so that a repetition never ends a later one */
+    /** @param creation identifies the dead controller's term, so that a repetition never ends a later term */
     private void removeController(int controllerId, Optional<Long> creation) {
         if (closed || !watches.controllerCreation().equals(creation)) {
             return;
@@ -290,7 +293,10 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         });
     }
 
-    /** Repeats a removal whose outcome is unknown, since a dead node's host may have taken a ZooKeeper server with it. */
+    /**
+     * Repeats a removal whose outcome is unknown, since a ZooKeeper server may have failed together with the dead
+     * node's host.
+     */
     private Consumer<ZkFailure> repeating(String znode, Runnable removal) {
         return failure -> {
             if (failure.outcomeUnknown()) {
@@ -321,7 +327,10 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                 .toList();
     }
 
-    /** Removes znodes of a dead node. The watches report the effect. If it fails, the znodes are removed when that node's session expires. */
+    /**
+     * Removes ephemeral znodes without retrying. The watches report the effect. If the removal fails, the znodes stay
+     * until they are replaced or their session expires.
+     */
     private void remove(List<Op> guarded) {
         remove(guarded, failure -> logNotRemoved(guarded.getLast().getPath(), failure));
     }

@@ -133,7 +133,7 @@ class ManualTest {
 
     private static List<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>(files(DOCS, ".md"));
-        Stream.of("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md")
+        Stream.of("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "SECURITY.md")
                 .map(HOME::resolve)
                 .forEach(pages::add);
         return pages;

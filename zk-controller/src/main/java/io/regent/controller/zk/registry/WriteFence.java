@@ -45,7 +45,8 @@ import org.slf4j.LoggerFactory;
  *   <li>The fence is never closed under Kafka's controller, which does not replace a leader on suspicion.
  *   <li>The fence never returns to Open, and no timer reopens it.
  *   <li>A closing stays in force for a partition until a controller confirms the leadership, even if the broker that
- *       may have taken over has died since.
+ *       may have taken over has died since. This relies on rising broker epochs, so brokers must be restarted
+ *       after a restore of ZooKeeper.
  *   <li>A partition whose ISR holds only this broker is never fenced.
  * </ul>
  *

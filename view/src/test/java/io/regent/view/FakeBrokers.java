@@ -1,9 +1,9 @@
 package io.regent.view;
 
-import io.regent.broker.client.RawRequest;
 import io.regent.broker.cluster.insight.BrokerAccess;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.TopicMetadata;
+import io.regent.broker.protocol.RawRequest;
 import io.regent.kafka4.common.message.StreamsGroupDescribeResponseData;
 import io.regent.kafka4.common.protocol.MessageUtil;
 import java.io.IOException;

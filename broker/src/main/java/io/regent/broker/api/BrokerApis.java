@@ -55,18 +55,18 @@ import io.regent.broker.api.txn.TxnOffsetCommitHandler;
 import io.regent.broker.api.txn.WhileConnected;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
+import io.regent.broker.coordination.TransactionService;
+import io.regent.broker.group.FeatureGate;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.group.GroupSettings;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.log.manager.LogManager;
-import io.regent.broker.metadata.FeatureGate;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.plugin.Policies;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.security.token.DelegationTokens;
-import io.regent.broker.txn.TransactionCoordinator;
 import io.regent.broker.txn.TransactionRequests;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -95,7 +95,7 @@ public final class BrokerApis implements AutoCloseable {
             LogManager logs,
             ReplicaManager replicas,
             LocalGroupCoordinator groups,
-            TransactionCoordinator transactions,
+            TransactionService transactions,
             MetadataCache metadata,
             UnannouncedTopics unannounced,
             Optional<Authorizer> authorizer,
@@ -183,7 +183,7 @@ public final class BrokerApis implements AutoCloseable {
     }
 
     private void registerTransactions(ApiRouter.Builder router) {
-        TransactionCoordinator transactions = components.transactions();
+        TransactionService transactions = components.transactions();
         TransactionRequests requests = transactions.requests();
         GroupRequests groups = components.groups().requests();
         router.register(

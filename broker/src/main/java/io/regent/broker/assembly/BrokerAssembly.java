@@ -39,11 +39,15 @@ import io.regent.broker.cluster.store.ZkConfigStore;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
+import io.regent.broker.config.KeysWithoutEffect;
 import io.regent.broker.config.PluginClasses;
+import io.regent.broker.coordination.GroupLeadership;
+import io.regent.broker.coordination.MetadataGroupContext;
+import io.regent.broker.coordination.ReplicaOffsetsTopic;
+import io.regent.broker.coordination.TransactionService;
 import io.regent.broker.group.GroupContext;
 import io.regent.broker.group.GroupSettings;
 import io.regent.broker.group.LocalGroupCoordinator;
-import io.regent.broker.group.ReplicaOffsetsTopic;
 import io.regent.broker.lifecycle.Faults;
 import io.regent.broker.lifecycle.RunningNode;
 import io.regent.broker.lifecycle.ShutdownStack;
@@ -69,7 +73,6 @@ import io.regent.broker.security.tls.CertificateChecks;
 import io.regent.broker.security.tls.CertificateExpiry;
 import io.regent.broker.security.token.DelegationTokens;
 import io.regent.broker.txn.ProducerIds;
-import io.regent.broker.txn.TransactionCoordinator;
 import io.regent.common.EssentialThreads;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.zk.registry.EntityConfigs;
@@ -129,7 +132,7 @@ public final class BrokerAssembly {
             OutgoingSecurity outgoing,
             Optional<OutgoingSecurity> controlPlane,
             BrokerMetrics metrics) {
-        /** For requests from and to the controller. */
+        /** The security of requests from and to the controller. */
         OutgoingSecurity control() {
             return controlPlane.orElse(outgoing);
         }
@@ -140,13 +143,13 @@ public final class BrokerAssembly {
     }
 
     private record Configuration(DynamicConfig dynamic, ConfigStore store, ConfigFeeds feeds) {
-        /** With the dynamic values. */
+        /** The broker's configuration, including its dynamic values. */
         BrokerConfig current() {
             return (BrokerConfig) dynamic.layers().effective();
         }
     }
 
-    private record Coordinators(LocalGroupCoordinator groups, TransactionCoordinator transactions) {}
+    private record Coordinators(LocalGroupCoordinator groups, TransactionService transactions) {}
 
     private final BrokerConfig config;
     private final ShutdownStack parts;
@@ -154,10 +157,13 @@ public final class BrokerAssembly {
     private final MetadataCache metadata;
     private final StoppableClock clock = new StoppableClock();
 
-    /** What SCRAM logins are checked against. It has all mechanisms, since a listener may be added at run time. */
+    /** The credentials for SCRAM logins. They cover all mechanisms, since a listener may be added at run time. */
     private final CredentialProvider credentials = RequestServer.newCredentials();
 
-    /** If the wall clock were set back, the windows of rates would not end, and clients within their quotas would be throttled. */
+    /**
+     * The clock of rates and quotas. If they used the wall clock and it were set back, the windows of rates would not
+     * end, and clients within their quotas would be throttled.
+     */
     private final Time sensorClock = new MonotonicTime(Time.SYSTEM);
 
     /** @param fail is called with the reason when the broker cannot continue, by any thread */
@@ -209,7 +215,7 @@ public final class BrokerAssembly {
         RemoteCluster remote = remoteCluster(self, channel, configuration);
         UnannouncedTopics unannounced = new UnannouncedTopics(metadata, initial.topics());
         Coordinators coordinators = startCoordinators(
-                self, initial, replicas, remote, sensors, new GroupContext(metadata, unannounced, authorizer));
+                self, initial, replicas, remote, sensors, new MetadataGroupContext(metadata, unannounced, authorizer));
         followGroupSettings(configuration, coordinators.groups().settings());
         coordinating.complete(coordinators);
         parts.push(
@@ -264,7 +270,10 @@ public final class BrokerAssembly {
         return connecting;
     }
 
-    /** Comes before the registration, so that each new session reads the features before this broker can lead. */
+    /**
+     * The features are followed before the registration, so that each new session reads the features before this broker
+     * can lead.
+     */
     private FeatureMirror followFeatures(ClusterConnection cluster) {
         FeatureMirror features = parts.keep("features", new FeatureMirror(cluster.session()));
         features.start(fail);
@@ -282,7 +291,10 @@ public final class BrokerAssembly {
         return parts.keep("policies", new Policies(config));
     }
 
-    /** Comes after the dynamic configuration, which may replace listeners and stores, and before the registration, which relies on the ports. */
+    /**
+     * The listeners are bound after reading the dynamic configuration, which may replace them and their key stores, and
+     * before the registration, which needs the ports.
+     */
     private void bindListeners(RequestServer server, BrokerConfig current) {
         DynamicListeners.report(CertificateChecks.of(current, Instant.now()));
         server.authenticateWith(credentials);
@@ -314,7 +326,7 @@ public final class BrokerAssembly {
         return new Storage(scheduler, traffic, logs);
     }
 
-    /** All parts share one registry, since each instance registers a bean with the same name. */
+    /** All parts share one registry, since each registry registers a bean with the same name. */
     private Metrics openSensors(RequestServer server) {
         Metrics sensors = parts.keep("sensors", MetricReporters.newSensors(config, sensorClock));
         server.measureIn(sensors);
@@ -361,7 +373,8 @@ public final class BrokerAssembly {
                 self.outgoing(),
                 self.control());
         parts.push("controller", controller);
-        // A node that stayed would give clients old metadata, and write configurations that KRaft does not see.
+        // Stop when KRaft takes over, or this node would serve old metadata and write configurations
+        // that KRaft does not see.
         var unused = controller.replacedByKRaft().thenAccept(fail);
         return controller;
     }
@@ -402,7 +415,10 @@ public final class BrokerAssembly {
         server.limitTraffic(quotas);
     }
 
-    /** Returns when the ACLs are loaded. It comes before the logs, so that a wrong setting shows before a long recovery. */
+    /**
+     * Returns when the ACLs are loaded. The authorizer starts before the logs, so that a wrong setting shows before a
+     * long recovery.
+     */
     private Optional<Authorizer> startAuthorizer(
             Member self, Configuration configuration, RequestServer server, Storage storage) {
         Optional<Authorizer> authorizer = Authorizers.start(
@@ -552,7 +568,7 @@ public final class BrokerAssembly {
     }
 
     private void followGroupSettings(Configuration configuration, GroupSettings settings) {
-        configuration.dynamic().addListener(settings);
+        configuration.dynamic().addListener(now -> settings.follow(now.effective()));
         if (config.hasBrokerRole()) {
             configuration.feeds().groupSettings(settings);
         }
@@ -567,7 +583,7 @@ public final class BrokerAssembly {
             GroupContext context) {
         LocalGroupCoordinator groups = new LocalGroupCoordinator(
                 self.id(),
-                config,
+                new GroupSettings(config, KeysWithoutEffect::hasEffect),
                 new ReplicaOffsetsTopic(replicas.partitions(), replicas.appends()),
                 sensors,
                 KafkaYammerMetrics.defaultRegistry(),
@@ -576,12 +592,12 @@ public final class BrokerAssembly {
         // Kafka's classes start the threads of the coordinator's events and of its timer.
         EssentialThreads.current().watchStarted("group-coordinator-", () -> true);
         groups.start(initial::groupPartitions);
-        replicas.leadershipListeners().add(groups);
+        replicas.leadershipListeners().add(new GroupLeadership(groups));
         metadata.addListener((now, deleted) -> groups.onPartitionsDeleted(List.copyOf(deleted)));
 
-        TransactionCoordinator transactions = new TransactionCoordinator(
+        TransactionService transactions = new TransactionService(
                 config,
-                new TransactionCoordinator.Environment(
+                new TransactionService.Environment(
                         self.id(),
                         self.outgoing(),
                         initial.transactionPartitions(),
@@ -617,13 +633,12 @@ public final class BrokerAssembly {
             DynamicListeners listeners,
             LocalControllerNode controller,
             BrokerApis apis) {
-        // The controller's requests contain the broker epoch, so this broker must know it before it handles them.
+        // Register before serving: the controller's requests are checked against the broker epoch.
         RegistrationMark mark = new RegistrationMark(storage.logs().previousBrokerEpoch());
         self.registrar().register(self.registration().withMark(mark));
         // The listeners may have changed while the logs were recovered.
         listeners.advertise();
-        // Peers notice when the listeners close. The registration must be gone by then, or they declare this broker
-        // dead.
+        // The registration must be removed before the listeners close, or peers declare this broker dead.
         parts.push("registration", self.registrar());
         controller.start();
         server.serve(config.hasBrokerRole() ? apis.router() : new ControllerOnlyHandler(apis.router(), controller));
@@ -650,7 +665,7 @@ public final class BrokerAssembly {
         }
     }
 
-    /** Comes last, since some reporters are clients of their own broker. */
+    /** The reporters start last, since some are clients of their own broker. */
     private void startReporters(Member self, Configuration configuration, Metrics sensors) {
         MetricReporters.start(
                 configuration.dynamic(), sensors, self.id(), self.cluster().clusterId());

@@ -1,6 +1,7 @@
 package io.regent.broker.client;
 
 import com.google.common.base.Throwables;
+import io.regent.broker.protocol.RawRequest;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.transport.Handshake;
 import java.io.IOException;

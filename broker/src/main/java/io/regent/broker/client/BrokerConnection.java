@@ -1,5 +1,6 @@
 package io.regent.broker.client;
 
+import io.regent.broker.protocol.RawRequest;
 import io.regent.controller.transport.ConnectionSecurity;
 import io.regent.controller.transport.ConnectionSecurity.Login;
 import java.io.IOException;

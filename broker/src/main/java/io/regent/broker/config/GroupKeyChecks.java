@@ -1,12 +1,13 @@
 package io.regent.broker.config;
 
-import static io.regent.broker.config.GroupKeys.ASSIGNMENT_INTERVAL;
-import static io.regent.broker.config.GroupKeys.CONSUMER;
-import static io.regent.broker.config.GroupKeys.CONSUMER_ASSIGNORS;
-import static io.regent.broker.config.GroupKeys.HEARTBEAT_INTERVAL;
-import static io.regent.broker.config.GroupKeys.SESSION_TIMEOUT;
-import static io.regent.broker.config.GroupKeys.STREAMS;
+import static io.regent.broker.group.GroupKeys.ASSIGNMENT_INTERVAL;
+import static io.regent.broker.group.GroupKeys.CONSUMER;
+import static io.regent.broker.group.GroupKeys.CONSUMER_ASSIGNORS;
+import static io.regent.broker.group.GroupKeys.HEARTBEAT_INTERVAL;
+import static io.regent.broker.group.GroupKeys.SESSION_TIMEOUT;
+import static io.regent.broker.group.GroupKeys.STREAMS;
 
+import io.regent.broker.group.GroupKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -73,4 +73,8 @@ public final class KeysWithoutEffect {
                         .filter(own -> !own.isLimit() && !own.isSecurity())
                         .map(own -> "it cannot be set for a single listener"));
     }
+
+    public static boolean hasEffect(String key) {
+        return reason(key).isEmpty();
+    }
 }

@@ -3,8 +3,8 @@ package io.regent.broker.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.coordination.FakePeer;
 import io.regent.broker.replica.control.TestBroker;
-import io.regent.broker.txn.FakePeer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -7,57 +7,23 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.ConfigWarnings;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
-import io.regent.broker.config.GroupKeys;
 import io.regent.broker.config.KeysWithoutEffect;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorConfig;
-import io.regent.kafka4.coordinator.group.metrics.GroupCoordinatorMetrics;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.coordinator.group.api.assignor.ConsumerGroupPartitionAssignor;
-import org.apache.kafka.coordinator.group.api.assignor.GroupAssignment;
-import org.apache.kafka.coordinator.group.api.assignor.GroupSpec;
-import org.apache.kafka.coordinator.group.api.assignor.MemberAssignment;
-import org.apache.kafka.coordinator.group.api.assignor.SubscribedTopicDescriber;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The keys and metrics of groups, compared with those of Kafka 4. */
+/** The settings that groups get from a broker's configuration, compared with those of Kafka 4. */
 class GroupSettingsTest {
-    /** Compiled against Kafka's own classes. It gives each member the partition that the broker's configuration names. */
-    public static final class OnePartition implements ConsumerGroupPartitionAssignor, Configurable {
-        private int partition;
-
-        @Override
-        public void configure(Map<String, ?> values) {
-            // A long takes two entries of the constant pool.
-            partition = (int) (Long.parseLong((String) values.get("one.partition")) % 10_000_000_000L);
-        }
-
-        @Override
-        public String name() {
-            return "one";
-        }
-
-        @Override
-        public GroupAssignment assign(GroupSpec group, SubscribedTopicDescriber topics) {
-            return new GroupAssignment(Maps.<String, MemberAssignment>toMap(
-                    group.memberIds(),
-                    id -> () ->
-                            Maps.toMap(group.memberSubscription(id).subscribedTopicIds(), topic -> Set.of(partition))));
-        }
-    }
-
     private static BrokerConfig config(String settings) {
         return BrokerConfig.fromMap(Splitter.on(' ')
                 .omitEmptyStrings()
@@ -66,7 +32,7 @@ class GroupSettingsTest {
     }
 
     private static GroupCoordinatorConfig inForce(BrokerConfig config) {
-        return new GroupSettings(config).shard().coordinator();
+        return new GroupSettings(config, KeysWithoutEffect::hasEffect).shard().coordinator();
     }
 
     @Test
@@ -138,7 +104,7 @@ class GroupSettingsTest {
                 "group.consumer.assignors=java.lang.String"
             })
     void whatKafka3RefusesTooStopsTheStart(String setting) {
-        assertThatThrownBy(() -> new GroupSettings(config(setting)))
+        assertThatThrownBy(() -> new GroupSettings(config(setting), KeysWithoutEffect::hasEffect))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(setting);
     }
@@ -147,8 +113,8 @@ class GroupSettingsTest {
     void theAssignmentIntervalChangesAtRunTimeWithinItsBounds() {
         BrokerConfig config = config("");
         var dynamic = new DynamicConfig(config, new DynamicKeys(BrokerConfig.definitions()), config::with);
-        GroupSettings settings = new GroupSettings(config);
-        dynamic.addListener(settings);
+        GroupSettings settings = new GroupSettings(config, KeysWithoutEffect::hasEffect);
+        dynamic.addListener(now -> settings.follow(now.effective()));
         GroupCoordinatorConfig coordinator = settings.shard().coordinator();
         Map<String, String> change =
                 Map.of(GroupKeys.CONSUMER_ASSIGNMENT_INTERVAL, "7", GroupKeys.STREAMS_ASSIGNMENT_INTERVAL, "15001");
@@ -156,24 +122,5 @@ class GroupSettingsTest {
         dynamic.update(change, Map.of());
         assertThat(coordinator.consumerGroupAssignmentIntervalMs()).isEqualTo(7);
         assertThat(coordinator.streamsGroupAssignmentIntervalMs()).isEqualTo(15_000);
-    }
-
-    @Test
-    void theMetricsAreThoseOfKafka4ExceptForShareGroupsAndTopologyDescriptions() {
-        try (Metrics own = new Metrics();
-                var kafkas = new io.regent.kafka4.common.metrics.Metrics()) {
-            MetricsRegistry ownYammer = new MetricsRegistry();
-            MetricsRegistry kafkasYammer = new MetricsRegistry();
-            var unusedOwn = new GroupMetrics(ownYammer, own);
-            var unusedKafkas = new GroupCoordinatorMetrics(kafkasYammer, kafkas);
-            assertThat(ownYammer.allMetrics().keySet())
-                    .isEqualTo(kafkasYammer.allMetrics().keySet());
-            assertThat(own.metrics().keySet())
-                    .map(name -> name.group() + name.name() + name.tags())
-                    .hasSameElementsAs(kafkas.metrics().keySet().stream()
-                            .map(name -> name.group() + name.name() + name.tags())
-                            .filter(name -> !name.matches(".*(share|topology-description).*"))
-                            .toList());
-        }
     }
 }

@@ -1,8 +1,8 @@
 package io.regent.cli.node;
 
 import io.regent.broker.client.NewestVersion;
-import io.regent.broker.client.RawRequest;
 import io.regent.broker.group.CoordinatorClient;
+import io.regent.broker.protocol.RawRequest;
 import io.regent.cli.common.ClientSettings;
 import io.regent.controller.fitness.BrokerSurvey;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
-import io.regent.broker.client.RawRequest;
+import io.regent.broker.protocol.RawRequest;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;

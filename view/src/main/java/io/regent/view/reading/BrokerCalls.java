@@ -1,10 +1,10 @@
 package io.regent.view.reading;
 
 import com.google.common.base.Throwables;
-import io.regent.broker.client.RawRequest;
 import io.regent.broker.cluster.insight.BrokerAccess;
 import io.regent.broker.group.CoordinatorClient;
 import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.protocol.RawRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.regent.broker.api.config;
 import io.regent.broker.config.ConfigLayers;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
-import io.regent.broker.config.GroupKeys;
+import io.regent.broker.group.GroupKeys;
 import io.regent.broker.group.GroupSettings;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,13 +1,13 @@
 package io.regent.broker.api.records;
 
 import io.regent.broker.api.routing.Rule;
+import io.regent.broker.coordination.TransactionVerifier;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.serving.AppendRequest;
 import io.regent.broker.replica.serving.PartitionWrite;
-import io.regent.broker.txn.TransactionVerifier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.regent.broker.api.records;
 
-import io.regent.broker.txn.TransactionVerifier;
+import io.regent.broker.coordination.TransactionVerifier;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

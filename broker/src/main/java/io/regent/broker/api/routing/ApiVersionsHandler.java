@@ -1,6 +1,6 @@
 package io.regent.broker.api.routing;
 
-import io.regent.broker.metadata.FeatureGate;
+import io.regent.broker.group.FeatureGate;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import java.util.Set;

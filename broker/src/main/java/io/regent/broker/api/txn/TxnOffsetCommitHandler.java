@@ -2,13 +2,13 @@ package io.regent.broker.api.txn;
 
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
+import io.regent.broker.coordination.TransactionVerifier;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
-import io.regent.broker.txn.TransactionVerifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

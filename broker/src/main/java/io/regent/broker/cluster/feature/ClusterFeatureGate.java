@@ -1,7 +1,7 @@
 package io.regent.broker.cluster.feature;
 
 import io.regent.broker.client.ControllerChannel;
-import io.regent.broker.metadata.FeatureGate;
+import io.regent.broker.group.FeatureGate;
 import io.regent.metadata.Feature;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.ZnodeCopy;

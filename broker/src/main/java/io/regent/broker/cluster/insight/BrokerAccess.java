@@ -1,6 +1,6 @@
 package io.regent.broker.cluster.insight;
 
-import io.regent.broker.client.RawRequest;
+import io.regent.broker.protocol.RawRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.api.routing.ApiRouter;
-import io.regent.broker.group.GroupContext;
+import io.regent.broker.config.KeysWithoutEffect;
+import io.regent.broker.coordination.MetadataGroupContext;
+import io.regent.broker.group.GroupSettings;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.OffsetsTopic;
 import io.regent.broker.log.PartitionLog;
@@ -90,11 +92,11 @@ class GroupsWithoutCoordinatorTest {
                 Map.of("broker.id", "1", "zookeeper.connect", "127.0.0.1:1", "listeners", "PLAINTEXT://127.0.0.1:0")));
         coordinator = new LocalGroupCoordinator(
                 1,
-                config,
+                new GroupSettings(config, KeysWithoutEffect::hasEffect),
                 new NothingLed(),
                 new Metrics(),
                 new MetricsRegistry(),
-                GroupContext.of(new MetadataCache()));
+                MetadataGroupContext.of(new MetadataCache()));
         coordinator.start(() -> 1);
         MetadataCache metadata = new MetadataCache();
         ApiRouter.Builder builder = ApiRouter.builder();

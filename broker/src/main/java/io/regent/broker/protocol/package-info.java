@@ -1,2 +1,0 @@
-/** The api keys and versions that the broker serves beyond those of Kafka 3.9. */
-package io.regent.broker.protocol;

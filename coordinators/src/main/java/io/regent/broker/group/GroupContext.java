@@ -1,0 +1,23 @@
+package io.regent.broker.group;
+
+import java.util.Optional;
+import org.apache.kafka.server.authorizer.Authorizer;
+
+/** What the group coordinator knows of the cluster. Any thread may call it; no call blocks. */
+public interface GroupContext {
+
+    /** The topics that the controller has announced so far. */
+    TopicSnapshot topics();
+
+    /** Runs the listener after each announcement, when {@link #topics} already includes it. */
+    void addListener(Runnable listener);
+
+    /** Whether the broker has started so recently that the controller may not have announced all partitions yet. */
+    boolean isStarting();
+
+    /** Whether a topic that existed at the broker's start has yet to be announced. */
+    boolean awaitsTopics();
+
+    /** The authorizer that decides which topics a member's regular expression may match. */
+    Optional<Authorizer> authorizer();
+}

@@ -1,0 +1,149 @@
+package io.regent.broker.group;
+
+import io.regent.kafka4.common.Uuid;
+import io.regent.kafka4.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import io.regent.kafka4.common.message.OffsetDeleteRequestData;
+import io.regent.kafka4.common.message.OffsetDeleteResponseData;
+import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordHelpers;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorShard.DeletedTopic;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
+import io.regent.kafka4.coordinator.group.streams.StreamsCoordinatorRecordHelpers;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.RequestContext;
+
+/**
+ * Decides which tombstones a deletion writes. The shard sees a commit only when it is replicated, so its tombstones are
+ * corrected here: an expiry spares what is being written, and an explicit deletion includes it.
+ *
+ * <p>This class changes no state. Used by the partition's events and its loader only.
+ */
+final class GroupDeletions {
+    private final GroupCoordinatorShard groups;
+    private final OffsetWriters unreplicated;
+    private final OpenTransactions transactions;
+    private final GroupMemory memory;
+
+    GroupDeletions(
+            GroupCoordinatorShard groups,
+            OffsetWriters unreplicated,
+            OpenTransactions transactions,
+            GroupMemory memory) {
+        this.memory = memory;
+        this.groups = groups;
+        this.unreplicated = unreplicated;
+        this.transactions = transactions;
+    }
+
+    /** @param expired the tombstones of the shard's clean-up */
+    List<CoordinatorRecord> ofExpiry(List<CoordinatorRecord> expired) {
+        return expired.stream().filter(tombstone -> !isBeingWritten(tombstone)).toList();
+    }
+
+    private boolean isBeingWritten(CoordinatorRecord tombstone) {
+        return switch (tombstone.key()) {
+            case OffsetCommitKey offset -> unreplicated.contains(offset);
+            case GroupMetadataKey group -> isBeingWritten(group.group());
+            default ->
+                GroupRecords.modernGroupOf(tombstone)
+                        .filter(this::isBeingWritten)
+                        .isPresent();
+        };
+    }
+
+    private boolean isBeingWritten(String group) {
+        return unreplicated.containsGroup(group) || transactions.haveOffsetsOf(group);
+    }
+
+    /** Whether the group has a committed offset, or one that is being replicated or in an open transaction. */
+    boolean hasOffsets(String group) {
+        OffsetFetchRequestGroup all =
+                new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
+        return isBeingWritten(group)
+                || !groups.fetchOffsets(all, GroupPartition.LATEST).topics().isEmpty();
+    }
+
+    /** The tombstone of a classic group that has neither members nor offsets; empty for any other group. */
+    List<CoordinatorRecord> ofUnused(String group) {
+        return memory.isModern(group) || hasOffsets(group)
+                ? List.of()
+                : groups.deleteGroups(null, List.of(group)).records();
+    }
+
+    CoordinatorResult<DeletableGroupResult, CoordinatorRecord> ofGroup(RequestContext context, String group) {
+        var deletion = groups.deleteGroups(Relocated.context(context), List.of(group));
+        DeletableGroupResult result = deletion.response().iterator().next().duplicate();
+        List<OffsetCommitKey> pending =
+                result.errorCode() == Errors.NONE.code() ? unreplicated.keysOf(group) : List.of();
+        return new CoordinatorResult<>(including(pending.stream(), deletion.records()), result);
+    }
+
+    CoordinatorResult<OffsetDeleteResponseData, CoordinatorRecord> ofOffsets(
+            RequestContext context, OffsetDeleteRequestData request) {
+        var deletion = groups.deleteOffsets(Relocated.context(context), request);
+        Stream<OffsetCommitKey> pending = deletion.response().topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(partition -> partition.errorCode() == Errors.NONE.code())
+                        .map(partition -> new OffsetCommitKey()
+                                .setGroup(request.groupId())
+                                .setTopic(topic.name())
+                                .setPartition(partition.partitionIndex())))
+                .filter(unreplicated::contains);
+        return new CoordinatorResult<>(including(pending, deletion.records()), deletion.response());
+    }
+
+    /** The tombstones of all offsets of deleted partitions. */
+    List<CoordinatorRecord> ofPartitions(Set<TopicPartition> deleted) {
+        List<DeletedTopic> topics = deleted.stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .map(name -> new DeletedTopic(Uuid.ZERO_UUID, name))
+                .toList();
+        return including(
+                        unreplicated.keys().stream(),
+                        groups.onTopicsDeleted(topics).records())
+                .stream()
+                .filter(tombstone -> tombstone.key() instanceof OffsetCommitKey key
+                        && deleted.contains(new TopicPartition(key.topic(), key.partition())))
+                .toList();
+    }
+
+    /** The pending offsets come first: a group's tombstone must follow those of all its offsets. */
+    private static List<CoordinatorRecord> including(Stream<OffsetCommitKey> pending, List<CoordinatorRecord> others) {
+        return Stream.concat(pending.map(GroupDeletions::tombstone), others.stream())
+                .distinct()
+                .toList();
+    }
+
+    private static CoordinatorRecord tombstone(OffsetCommitKey key) {
+        return GroupCoordinatorRecordHelpers.newOffsetCommitTombstoneRecord(key.group(), key.topic(), key.partition());
+    }
+
+    /**
+     * The tombstones of all records of a modern group without members, but not of its offsets. The state machine needs
+     * the tombstone of the group itself last.
+     */
+    List<CoordinatorRecord> ofModernRecords(String group, boolean isStreams) {
+        List<CoordinatorRecord> last = isStreams
+                ? List.of(
+                        StreamsCoordinatorRecordHelpers.newStreamsGroupTargetAssignmentMetadataTombstoneRecord(group),
+                        StreamsCoordinatorRecordHelpers.newStreamsGroupEpochTombstoneRecord(group))
+                : List.of(
+                        GroupCoordinatorRecordHelpers.newConsumerGroupTargetAssignmentMetadataTombstoneRecord(group),
+                        GroupCoordinatorRecordHelpers.newConsumerGroupEpochTombstoneRecord(group));
+        return Stream.concat(
+                        memory.keysOf(group).stream()
+                                .map(CoordinatorRecord::tombstone)
+                                .filter(tombstone -> !last.contains(tombstone)),
+                        last.stream())
+                .toList();
+    }
+}

@@ -1,0 +1,123 @@
+package io.regent.broker.group;
+
+import io.regent.broker.log.PartitionLog;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.record.AbstractRecords;
+import org.apache.kafka.common.record.EndTransactionMarker;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.utils.ProducerIdAndEpoch;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.storage.internals.log.LogConfig;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
+
+/**
+ * Appends records of groups to the log of their partition. Buffers are sized by the records, not by the log's limit.
+ *
+ * <p>Any thread may call it.
+ */
+final class GroupLog {
+    /** Deletions do not wait for followers: a group that reappears after a failover is deleted again, or expires. */
+    private static final short NO_ACKS = 0;
+    /** The sequence number of the coordinator's batches. The log checks only those of clients. */
+    private static final int SEQUENCE_OF_COORDINATORS = 0;
+
+    private final TopicPartition partition;
+    private final int electedInEpoch;
+    private final OffsetsTopic partitions;
+    private final Compression compression;
+    private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
+
+    /** @param electedInEpoch see {@link OffsetsTopic#append} */
+    GroupLog(TopicPartition partition, int electedInEpoch, OffsetsTopic partitions, Compression compression) {
+        this.partition = partition;
+        this.electedInEpoch = electedInEpoch;
+        this.partitions = partitions;
+        this.compression = compression;
+    }
+
+    /** Appends all records in one batch, or none, and returns the offset of the first record. */
+    long append(List<CoordinatorRecord> changes, short requiredAcks) {
+        return append(records(changes), config().recordVersion().value, requiredAcks);
+    }
+
+    /**
+     * Appends offsets that take effect when the transaction is committed, and returns the log offset of the first
+     * record.
+     */
+    long appendInTransaction(
+            List<CoordinatorRecord> offsets, ProducerIdAndEpoch producer, VerificationGuard guard, short requiredAcks) {
+        MemoryRecords batch = MemoryRecords.withTransactionalRecords(
+                compression,
+                producer.producerId,
+                producer.epoch,
+                SEQUENCE_OF_COORDINATORS,
+                records(offsets).toArray(SimpleRecord[]::new));
+        return partitions.append(partition, electedInEpoch, batch, requiredAcks, guard);
+    }
+
+    /** Appends the marker that ends a transaction, and returns its offset. */
+    long appendMarker(ProducerIdAndEpoch producer, EndTransactionMarker marker, short requiredAcks) {
+        return partitions.append(
+                partition,
+                electedInEpoch,
+                MemoryRecords.withEndTransactionMarker(producer.producerId, producer.epoch, marker),
+                requiredAcks,
+                VerificationGuard.SENTINEL);
+    }
+
+    /**
+     * Appends deletions, in several batches if the log's max.message.bytes requires it.
+     *
+     * @param written gets each deletion that is in the log, also if a later batch fails
+     */
+    void appendDeletions(List<CoordinatorRecord> deletions, Consumer<CoordinatorRecord> written) {
+        LogConfig config = config();
+        byte magic = config.recordVersion().value;
+        List<SimpleRecord> records = records(deletions);
+        int start = 0;
+        while (start < records.size()) {
+            int end = endOfBatch(records, start, magic, config.maxMessageSize());
+            append(records.subList(start, end), magic, NO_ACKS);
+            deletions.subList(start, end).forEach(written);
+            start = end;
+        }
+    }
+
+    /** The index after the last record that fits into one batch with the one at {@code start}. */
+    private int endOfBatch(List<SimpleRecord> records, int start, byte magic, int maxBytes) {
+        long bytes = 0;
+        for (int next = start; next < records.size(); next++) {
+            bytes += AbstractRecords.estimateSizeInBytes(magic, compression.type(), List.of(records.get(next)));
+            if (next > start && bytes > maxBytes) {
+                return next;
+            }
+        }
+        return records.size();
+    }
+
+    private long append(List<SimpleRecord> records, byte magic, short requiredAcks) {
+        MemoryRecords batch = MemoryRecords.withRecords(magic, compression, records.toArray(SimpleRecord[]::new));
+        return partitions.append(partition, electedInEpoch, batch, requiredAcks, VerificationGuard.SENTINEL);
+    }
+
+    private List<SimpleRecord> records(List<CoordinatorRecord> changes) {
+        long nowMs = Time.SYSTEM.milliseconds();
+        return changes.stream()
+                .map(change -> new SimpleRecord(nowMs, serde.serializeKey(change), serde.serializeValue(change)))
+                .toList();
+    }
+
+    private LogConfig config() {
+        Optional<PartitionLog> log = partitions.leaderLog(partition);
+        return log.orElseThrow(() -> new NotLeaderOrFollowerException(partition + " is not led by this broker"))
+                .config();
+    }
+}

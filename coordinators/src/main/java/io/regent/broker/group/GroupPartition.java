@@ -1,0 +1,464 @@
+package io.regent.broker.group;
+
+import io.regent.kafka4.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import io.regent.kafka4.common.message.OffsetDeleteRequestData;
+import io.regent.kafka4.common.message.OffsetDeleteResponseData;
+import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import io.regent.kafka4.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import io.regent.kafka4.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import io.regent.kafka4.common.utils.Time;
+import io.regent.kafka4.common.utils.internals.LogContext;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorExecutorImpl;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorMetadataImage;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
+import io.regent.kafka4.timeline.SnapshotRegistry;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.TransactionResult;
+import org.apache.kafka.common.utils.ProducerIdAndEpoch;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
+import org.apache.kafka.coordinator.group.runtime.CoordinatorEventProcessor;
+import org.apache.kafka.coordinator.group.runtime.CoordinatorRuntime.CoordinatorState;
+import org.apache.kafka.server.util.FutureUtils;
+import org.apache.kafka.server.util.timer.Timer;
+import org.apache.kafka.server.util.timer.TimerTask;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
+
+/**
+ * The groups of one partition of {@code __consumer_offsets}, from an election of this broker until its resignation.
+ *
+ * <p>Any thread may call it. All access to the groups runs as events, one at a time, and no event waits for
+ * replication. The partition is LOADING until its log is read and, if it has modern groups, their topics are announced.
+ * It then becomes ACTIVE, or FAILED if the log could not be read. A resignation makes it CLOSED from any state.
+ * {@link GroupWriter} says when each kind of change takes effect, and which responses wait for followers.
+ */
+final class GroupPartition {
+    /**
+     * The snapshot epoch at which the shard reads its newest state, and reports offsets of open transactions as
+     * unstable.
+     */
+    static final long LATEST = Long.MAX_VALUE;
+
+    /** The interval at which a partition whose log is read checks whether its topics are announced. */
+    static final long TOPICS_CHECK_MS = 20;
+
+    /**
+     * What all partitions share.
+     *
+     * @param requiredAcks offsets.commit.required.acks
+     * @param timer for all intervals; it does not follow the wall clock
+     * @param time for the timestamps that are stored, and for the expiry that is derived from them
+     * @param background matches regular expressions
+     */
+    record Environment(
+            GroupCoordinatorConfig config,
+            short requiredAcks,
+            OffsetsTopic partitions,
+            CoordinatorEventProcessor events,
+            Timer timer,
+            Time time,
+            GroupMetrics groupMetrics,
+            GroupCoordinatorRuntimeMetrics partitionMetrics,
+            GroupSettings settings,
+            GroupContext context,
+            GroupTopics topics,
+            GroupMemory.Budget budget,
+            ExecutorService background) {}
+
+    private final TopicPartition id;
+    private final Environment environment;
+    private final GroupEvents events;
+    private final GroupWriter writer;
+    private final CoordinatorExecutorImpl<CoordinatorRecord> tasks;
+    private final GroupTimers timers;
+    private final GroupCoordinatorShard groups;
+    private final GroupDeletions deletions;
+    private final GroupCounter counter;
+    /**
+     * Partitions that were deleted during the load, whose offsets are removed after it. The size of the cluster bounds
+     * this set.
+     */
+    private final Set<TopicPartition> deletedDuringLoad = new HashSet<>();
+
+    private StoredModernGroups stored = new StoredModernGroups();
+
+    /**
+     * The topics as the state machine knows them. The image stays empty until there is a modern group, so that metadata
+     * updates cost classic groups nothing.
+     */
+    private volatile CoordinatorMetadataImage topics = CoordinatorMetadataImage.EMPTY;
+
+    private volatile boolean resigned;
+    private volatile CoordinatorState state = CoordinatorState.INITIAL;
+
+    GroupPartition(TopicPartition id, int electedInEpoch, Environment environment) {
+        this.id = id;
+        this.environment = environment;
+        this.events = new GroupEvents(id, environment.events());
+        this.timers = new GroupTimers(environment.timer(), this::submitIfActive, this::runUnrequested);
+        LogContext context = new LogContext("[Groups of " + id + "] ");
+        this.tasks = new CoordinatorExecutorImpl<>(
+                context, environment.background(), (name, task) -> read(shard -> runUnrequested(task::generate)));
+        SnapshotRegistry snapshots = new SnapshotRegistry(context);
+        this.groups = new GroupCoordinatorShard.Builder(
+                        environment.settings().shard().coordinator(),
+                        environment.settings().shard().groups())
+                .withAuthorizerPlugin(RegexAuthorizer.of(environment.context()))
+                .withExecutor(tasks)
+                .withLogContext(context)
+                .withSnapshotRegistry(snapshots)
+                .withTime(environment.time())
+                .withTimer(timers)
+                .withCoordinatorMetrics(environment.groupMetrics().shards())
+                .withTopicPartition(Relocated.partition(id))
+                .build();
+        this.writer =
+                new GroupWriter(events, electedInEpoch, environment, groups, snapshots, timers, this::hasResigned);
+        this.deletions = writer.deletions();
+        this.counter = new GroupCounter(
+                groups,
+                environment.timer(),
+                this::submitIfActive,
+                kinds -> environment.groupMetrics().setGroups(id.partition(), kinds));
+        changeState(CoordinatorState.LOADING);
+    }
+
+    TopicPartition id() {
+        return id;
+    }
+
+    /** The state that the log is replayed into. Only the loader uses it until {@link #loaded}. */
+    GroupCoordinatorShard loading() {
+        return groups;
+    }
+
+    /** The open transactions that the loader fills. */
+    OpenTransactions openTransactions() {
+        return writer.openTransactions();
+    }
+
+    /** The records of modern groups that the loader collects. */
+    StoredModernGroups storedModernGroups() {
+        return stored;
+    }
+
+    /** Whether the group has offsets so far. Only the loader may call this method. */
+    boolean hasOffsets(String group) {
+        return deletions.hasOffsets(group);
+    }
+
+    /** The rules for deletions, which may be used only inside an event. */
+    GroupDeletions deletions() {
+        return deletions;
+    }
+
+    boolean hasResigned() {
+        return resigned;
+    }
+
+    boolean hasFailed() {
+        return state == CoordinatorState.FAILED;
+    }
+
+    /**
+     * Called when the log is read. Requests are served from then on, or once the topics of its modern groups have
+     * arrived.
+     */
+    void loaded() {
+        activateWithTopics(new AssignedPartitions(stored.records()));
+    }
+
+    private void activateWithTopics(AssignedPartitions assigned) {
+        events.submit(() -> {
+            if (resigned) {
+                return;
+            }
+            if (stored.groups().isEmpty() || environment.topics().isComplete(assigned)) {
+                activate();
+                return;
+            }
+            environment.timer().add(new TimerTask(TOPICS_CHECK_MS) {
+                @Override
+                public void run() {
+                    activateWithTopics(assigned);
+                }
+            });
+        });
+    }
+
+    private void activate() {
+        List<CoordinatorRecord> leftovers = stored.missingTombstones();
+        if (!stored.groups().isEmpty()) {
+            topics = environment.topics().current();
+        }
+        writer.open(stored);
+        stored = new StoredModernGroups();
+        changeState(CoordinatorState.ACTIVE);
+        groups.onLoaded(topics);
+        writer.updateMetrics();
+        counter.count();
+        if (!deletedDuringLoad.isEmpty()) {
+            deleteOffsetsOf(deletedDuringLoad);
+            deletedDuringLoad.clear();
+        }
+        writer.deleteLeftovers(leftovers);
+    }
+
+    /** Called after each update of the metadata. */
+    void topicsChanged() {
+        if (hasTopics()) {
+            submitIfActive(this::updateTopics);
+        }
+    }
+
+    private boolean hasTopics() {
+        return topics instanceof TopicsImage;
+    }
+
+    private void updateTopics() {
+        TopicsImage newest = environment.topics().current();
+        if (newest.version() != topics.version()) {
+            groups.onMetadataUpdate(environment.topics().between(topics, newest), newest);
+            topics = newest;
+        }
+    }
+
+    void loadFailed() {
+        events.submit(() -> {
+            if (!resigned) {
+                changeState(CoordinatorState.FAILED);
+            }
+        });
+    }
+
+    /**
+     * Called when this broker stops leading the partition: waiting members get NOT_COORDINATOR and look for the new
+     * coordinator.
+     */
+    void resign() {
+        resigned = true;
+        events.submit(this::unload);
+    }
+
+    /**
+     * Resigns after a failed load, and hands the deleted partitions to the next attempt. Both objects share one queue
+     * of events.
+     */
+    void resignInFavorOf(GroupPartition next) {
+        events.submit(() -> next.deletedDuringLoad.addAll(deletedDuringLoad));
+        resign();
+    }
+
+    /** Releases the groups. Runs as an event, or by the closing thread when the event threads have ended. */
+    void unload() {
+        resigned = true;
+        if (state == CoordinatorState.CLOSED) {
+            return;
+        }
+        boolean wasActive = state == CoordinatorState.ACTIVE;
+        changeState(CoordinatorState.CLOSED);
+        if (wasActive) {
+            writer.close();
+            counter.clear();
+            tasks.cancelAll();
+            groups.onUnloaded();
+            timers.cancelAll();
+        }
+    }
+
+    private void changeState(CoordinatorState next) {
+        environment.partitionMetrics().recordPartitionStateChange(state, next);
+        state = next;
+    }
+
+    /** Reads the current state of the groups. */
+    <T> CompletableFuture<T> read(Function<GroupCoordinatorShard, T> query) {
+        return request(future -> future.complete(query.apply(groups)));
+    }
+
+    /**
+     * Runs a request of a modern protocol. The future completes when the records that the group has written so far are
+     * replicated.
+     */
+    <T> CompletableFuture<T> change(
+            String group, Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> change) {
+        return write(() -> {
+            if (!hasTopics() && !environment.topics().isComplete(AssignedPartitions.NONE)) {
+                throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
+            }
+            updateTopics();
+            return writer.change(group, () -> change.apply(groups));
+        });
+    }
+
+    /**
+     * Runs a request of the classic protocol. In a classic group the future does not wait for replication; a join or
+     * sync has a second future for its response, which waits if a record was written.
+     */
+    <T> CompletableFuture<T> changeAsClassic(
+            String group, Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> change) {
+        return write(() -> writer.change(group, () -> change.apply(groups)));
+    }
+
+    /** Commits offsets. They take effect, and the future completes, when the ISR has them. */
+    <T> CompletableFuture<T> commit(Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> commit) {
+        return write(() -> writer.commit(commit.apply(groups)));
+    }
+
+    /**
+     * Commits offsets in a producer's transaction. The future completes when the ISR has them; they take effect when
+     * the transaction is committed.
+     *
+     * @param guard shows that the transaction's coordinator knows of this partition
+     */
+    <T> CompletableFuture<T> commitInTransaction(
+            Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> commit,
+            ProducerIdAndEpoch producer,
+            VerificationGuard guard) {
+        return write(() -> writer.commitInTransaction(commit.apply(groups), producer, guard));
+    }
+
+    /**
+     * Writes the marker that ends a producer's transaction. When the ISR has it, the offsets of the transaction take
+     * effect or are dropped, and the future completes.
+     */
+    CompletableFuture<Void> endTransaction(
+            ProducerIdAndEpoch producer, int coordinatorEpoch, TransactionResult result) {
+        return write(() -> writer.endTransaction(producer, coordinatorEpoch, result));
+    }
+
+    /**
+     * Reads a group's offsets. With {@code requireStable}, an offset whose newer commit is not replicated yet is
+     * returned as UNSTABLE_OFFSET_COMMIT, which clients retry.
+     */
+    CompletableFuture<OffsetFetchResponseGroup> offsets(OffsetFetchRequestGroup request, boolean requireStable) {
+        return read(now -> {
+            if (requireStable) {
+                return withoutPendingCommits(groups.fetchOffsets(request, LATEST));
+            }
+            return writer.withSnapshot(epoch -> groups.fetchOffsets(request, epoch));
+        });
+    }
+
+    private OffsetFetchResponseGroup withoutPendingCommits(OffsetFetchResponseGroup group) {
+        group.topics()
+                .forEach(topic -> topic.partitions().stream()
+                        .filter(offset -> writer.unreplicated()
+                                .hasWaitingCommit(group.groupId(), topic.name(), offset.partitionIndex()))
+                        .forEach(GroupPartition::markUnstable));
+        return group;
+    }
+
+    private static void markUnstable(OffsetFetchResponsePartitions offset) {
+        offset.setErrorCode(Errors.UNSTABLE_OFFSET_COMMIT.code())
+                .setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET)
+                .setCommittedLeaderEpoch(RecordBatch.NO_PARTITION_LEADER_EPOCH)
+                .setMetadata(OffsetFetchResponse.NO_METADATA);
+    }
+
+    /** Removes the offsets of deleted partitions, including commits that are not replicated yet. */
+    void partitionsDeleted(List<TopicPartition> deleted) {
+        Set<TopicPartition> gone = new HashSet<>(deleted);
+        events.submit(() -> {
+            if (state == CoordinatorState.LOADING || state == CoordinatorState.FAILED) {
+                deletedDuringLoad.addAll(gone);
+            } else if (isActive()) {
+                deleteOffsetsOf(gone);
+            }
+        });
+    }
+
+    private void deleteOffsetsOf(Set<TopicPartition> deleted) {
+        counter.countSoon();
+        List<CoordinatorRecord> tombstones = deletions.ofPartitions(deleted);
+        writer.delete(tombstones);
+        writer.delete(tombstones.stream()
+                .map(tombstone -> ((OffsetCommitKey) tombstone.key()).group())
+                .distinct()
+                .flatMap(group -> deletions.ofUnused(group).stream())
+                .toList());
+    }
+
+    /** Deletes offsets, including commits that are not replicated yet. */
+    CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
+            RequestContext context, OffsetDeleteRequestData deletion) {
+        return request(future -> {
+            OffsetDeleteResponseData response = delete(deletions.ofOffsets(context, deletion));
+            writer.delete(deletions.ofUnused(deletion.groupId()));
+            future.complete(response);
+        });
+    }
+
+    /** Deletes a group without members and its offsets, including commits that are not replicated yet. */
+    CompletableFuture<DeletableGroupResult> deleteGroup(RequestContext context, String group) {
+        return request(future -> future.complete(delete(deletions.ofGroup(context, group))));
+    }
+
+    private <T> T delete(CoordinatorResult<T, CoordinatorRecord> deletion) {
+        writer.delete(deletion.records());
+        return deletion.response();
+    }
+
+    /** Runs a timeout, or applies the result of a background task. */
+    private Void runUnrequested(Supplier<CoordinatorResult<Void, CoordinatorRecord>> operation) {
+        counter.countSoon();
+        return writer.run(operation).response();
+    }
+
+    /** Runs work as an event, and completes with the future that the work returns. */
+    private <T> CompletableFuture<T> write(Supplier<CompletableFuture<T>> work) {
+        return request(future -> FutureUtils.chainFuture(work.get(), future));
+    }
+
+    private <T> CompletableFuture<T> request(Consumer<CompletableFuture<T>> work) {
+        CompletableFuture<T> future = new CompletableFuture<>();
+        events.submit(
+                () -> {
+                    requireActive();
+                    counter.countSoon();
+                    work.accept(future);
+                },
+                future::completeExceptionally);
+        return future;
+    }
+
+    /**
+     * Whether events may use the groups. After a resignation even queued events may not, since another broker may have
+     * changed them.
+     */
+    private boolean isActive() {
+        return state == CoordinatorState.ACTIVE && !resigned;
+    }
+
+    private void requireActive() {
+        if (state == CoordinatorState.LOADING) {
+            throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
+        }
+        if (!isActive()) {
+            throw Errors.NOT_COORDINATOR.exception();
+        }
+    }
+
+    private void submitIfActive(Runnable work) {
+        events.submit(() -> {
+            if (isActive()) {
+                work.run();
+            }
+        });
+    }
+}

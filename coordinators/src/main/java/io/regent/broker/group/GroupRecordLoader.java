@@ -1,0 +1,133 @@
+package io.regent.broker.group;
+
+import io.regent.broker.log.LogScan;
+import io.regent.broker.log.PartitionLog;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.common.runtime.Deserializer.UnknownRecordTypeException;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
+import io.regent.kafka4.server.common.ApiMessageAndVersion;
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.record.ControlRecordType;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.Record;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.requests.TransactionResult;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads the groups of a partition of {@code __consumer_offsets} by replaying its log. Used once, by one thread.
+ *
+ * <p>Unreadable records are skipped. Loading stops when this broker resigns from the partition.
+ */
+final class GroupRecordLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupRecordLoader.class);
+
+    private final OffsetsTopic partitions;
+    private final GroupPartition target;
+    private final GroupCoordinatorShard groups;
+    private final LogScan scan;
+    private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
+    private long highWatermark;
+    private long records;
+    private long skipped;
+
+    /** @param bufferBytes offsets.load.buffer.size */
+    GroupRecordLoader(OffsetsTopic partitions, GroupPartition target, int bufferBytes) {
+        this.partitions = partitions;
+        this.target = target;
+        this.groups = target.loading();
+        this.scan = new LogScan(this::leaderLog, bufferBytes);
+    }
+
+    /**
+     * Reads to the end of the log, which is looked up again before every read, as it may still grow.
+     *
+     * @return how many records were read
+     * @throws NotLeaderOrFollowerException when this broker does not lead the partition any more
+     */
+    long load() throws IOException {
+        highWatermark = leaderLog().highWatermark();
+        MemoryRecords read = scan.next();
+        while (!target.hasResigned() && read.sizeInBytes() > 0) {
+            for (RecordBatch batch : read.batches()) {
+                records += LogScan.forEachRecord(batch, entry -> replay(batch, entry));
+            }
+            read = scan.next();
+        }
+        if (skipped > 0) {
+            LOG.warn("Skipped {} of {} records in {} because they are unreadable", skipped, records, target.id());
+        }
+        return records;
+    }
+
+    private PartitionLog leaderLog() {
+        return partitions
+                .leaderLog(target.id())
+                .orElseThrow(() -> new NotLeaderOrFollowerException(
+                        "Cannot load the groups of " + target.id() + ": this broker is not its leader"));
+    }
+
+    private void replay(RecordBatch batch, Record entry) {
+        try {
+            if (batch.isControlBatch()) {
+                replayMarker(batch, ControlRecordType.parse(entry.key()));
+            } else {
+                replay(batch, entry.offset(), keepingOffsets(serde.deserialize(entry.key(), entry.value())));
+            }
+        } catch (UnknownRecordTypeException newer) {
+            // A newer version of Kafka wrote this record.
+            skipped++;
+        } catch (RuntimeException unreadable) {
+            if (skipped++ == 0) {
+                LOG.warn(
+                        "Failed to replay the record at offset {} of {}; skipping it",
+                        entry.offset(),
+                        target.id(),
+                        unreadable);
+            }
+        }
+    }
+
+    private void replay(RecordBatch batch, long offset, CoordinatorRecord change) {
+        Optional<String> modern = GroupRecords.modernGroupOf(change);
+        if (modern.isPresent()) {
+            target.storedModernGroups().add(modern.get(), change, offset, offset < highWatermark);
+            return;
+        }
+        if (change.key() instanceof GroupMetadataKey key) {
+            target.storedModernGroups().supersede(key.group());
+        }
+        groups.replay(offset, batch.producerId(), batch.producerEpoch(), change);
+        target.openTransactions().replay(batch.producerId(), change);
+    }
+
+    /**
+     * A group's tombstone does not delete its offsets, but the shard shows no offsets without a group. So a group that
+     * still has offsets is loaded as an empty group, as in Kafka's ZooKeeper mode.
+     */
+    private CoordinatorRecord keepingOffsets(CoordinatorRecord change) {
+        if (change.value() == null && change.key() instanceof GroupMetadataKey key && target.hasOffsets(key.group())) {
+            GroupMetadataValue withoutMembers =
+                    new GroupMetadataValue().setProtocol(null).setLeader(null);
+            return CoordinatorRecord.record(
+                    change.key(),
+                    new ApiMessageAndVersion(withoutMembers, GroupMetadataValue.LOWEST_SUPPORTED_VERSION));
+        }
+        return change;
+    }
+
+    private void replayMarker(RecordBatch batch, ControlRecordType type) {
+        if (type == ControlRecordType.COMMIT || type == ControlRecordType.ABORT) {
+            TransactionResult outcome =
+                    type == ControlRecordType.COMMIT ? TransactionResult.COMMIT : TransactionResult.ABORT;
+            groups.replayEndTransactionMarker(batch.producerId(), batch.producerEpoch(), Relocated.result(outcome));
+            target.openTransactions().end(batch.producerId());
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package io.regent.broker.group;
+
+import io.regent.kafka4.common.message.ListGroupsResponseData.ListedGroup;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
+import io.regent.kafka4.server.common.ApiMessageAndVersion;
+import io.regent.metadata.Feature;
+import io.regent.metadata.RetirementReport;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.utils.Time;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the groups of features that are being disabled by empty classic groups, which keep their offsets. An
+ * instance serves one attempt to disable the features, and must be created after these groups have stopped admitting
+ * members. Thread-safe; no call blocks.
+ */
+public final class GroupRetirement {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupRetirement.class);
+
+    private static final String EMPTY = "Empty";
+
+    /** The newest version of a classic group's record that every supported Kafka reads. */
+    private static final short CLASSIC_VERSION = 3;
+
+    /** The most groups of a partition that one step converts, so that other requests are served between the steps. */
+    private static final int MAX_GROUPS_PER_STEP = 500;
+
+    private final int featuresVersion;
+    private final List<String> types;
+    private final Supplier<Map<GroupPartition, Integer>> led;
+    private final OffsetsTopic logs;
+    private final Time time;
+
+    /**
+     * The end offset of each log when no group was left to convert. It covers conversions that an earlier leader did
+     * not replicate.
+     */
+    private final Map<GroupPartition, Long> retiredAt = new ConcurrentHashMap<>();
+
+    /** @param led returns the partitions that this broker leads, each with its leader epoch */
+    GroupRetirement(
+            int featuresVersion,
+            Collection<Feature> features,
+            Supplier<Map<GroupPartition, Integer>> led,
+            OffsetsTopic logs,
+            Time time) {
+        this.featuresVersion = featuresVersion;
+        this.types = features.stream().map(Feature::groupType).toList();
+        this.led = led;
+        this.logs = logs;
+        this.time = time;
+    }
+
+    public int featuresVersion() {
+        return featuresVersion;
+    }
+
+    /**
+     * Converts some of the groups, and reports the state. A partition that is loading or cannot be written is left for
+     * a later step.
+     */
+    public CompletableFuture<RetirementReport> step() {
+        Map<GroupPartition, Integer> epochs = led.get();
+        retiredAt.keySet().retainAll(epochs.keySet());
+        Queue<String> withMembers = new ConcurrentLinkedQueue<>();
+        return all(epochs.keySet().stream()
+                        .filter(partition -> !retiredAt.containsKey(partition))
+                        .map(partition -> retire(partition, withMembers).exceptionally(failure -> {
+                            LOG.debug("Cannot convert the groups of {} yet", partition.id(), failure);
+                            return null;
+                        })))
+                .thenApply(done -> {
+                    SortedMap<Integer, Integer> retired = new TreeMap<>();
+                    epochs.forEach((partition, epoch) -> {
+                        if (isReplicated(partition)) {
+                            retired.put(partition.id().partition(), epoch);
+                        }
+                    });
+                    return new RetirementReport(featuresVersion, retired, List.copyOf(withMembers));
+                });
+    }
+
+    private CompletableFuture<Void> retire(GroupPartition partition, Queue<String> withMembers) {
+        return partition
+                .read(shard -> shard.listGroups(List.of(), types, GroupPartition.LATEST))
+                .thenCompose(groups -> {
+                    if (groups.isEmpty()) {
+                        logs.leaderLog(partition.id()).ifPresent(log -> retiredAt.put(partition, log.logEndOffset()));
+                    }
+                    groups.stream()
+                            .filter(group -> !EMPTY.equals(group.groupState()))
+                            .forEach(group -> withMembers.add(group.groupId()));
+                    return all(groups.stream()
+                            .limit(withMembers.isEmpty() ? MAX_GROUPS_PER_STEP : 0)
+                            .map(group -> partition.change(
+                                    group.groupId(), shard -> toClassic(shard, partition.deletions(), group))));
+                });
+    }
+
+    private boolean isReplicated(GroupPartition partition) {
+        Long end = retiredAt.get(partition);
+        return end != null
+                && logs.leaderLog(partition.id())
+                        .filter(log -> log.highWatermark() >= end)
+                        .isPresent()
+                && !partition.hasResigned();
+    }
+
+    /**
+     * The group is looked up again, since a classic member may have converted it, or the disabling may have been
+     * cancelled.
+     */
+    private CoordinatorResult<Void, CoordinatorRecord> toClassic(
+            GroupCoordinatorShard shard, GroupDeletions deletions, ListedGroup group) {
+        String id = group.groupId();
+        boolean isStreams = group.groupType().equals(Feature.STREAMS.groupType());
+        String state = isStreams
+                ? shard.streamsGroupDescribe(List.of(id), GroupPartition.LATEST)
+                        .describedGroups()
+                        .getFirst()
+                        .groupState()
+                : shard.consumerGroupDescribe(List.of(id), GroupPartition.LATEST)
+                        .getFirst()
+                        .groupState();
+        List<CoordinatorRecord> records = new ArrayList<>();
+        if (EMPTY.equals(state)) {
+            records.addAll(deletions.ofModernRecords(id, isStreams));
+            records.add(emptyClassicGroup(id));
+        }
+        return new CoordinatorResult<>(records);
+    }
+
+    /**
+     * The group gets a protocol type, so that the retention of the offsets counts from now and not from their commits.
+     */
+    private CoordinatorRecord emptyClassicGroup(String id) {
+        GroupMetadataValue value = new GroupMetadataValue()
+                .setProtocolType(ConsumerProtocol.PROTOCOL_TYPE)
+                .setProtocol(null)
+                .setLeader(null)
+                .setCurrentStateTimestamp(time.milliseconds());
+        return CoordinatorRecord.record(
+                new GroupMetadataKey().setGroup(id), new ApiMessageAndVersion(value, CLASSIC_VERSION));
+    }
+
+    private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
+    }
+}

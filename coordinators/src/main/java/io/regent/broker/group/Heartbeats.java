@@ -1,0 +1,139 @@
+package io.regent.broker.group;
+
+import io.regent.broker.protocol.Kafka4Api;
+import io.regent.common.LogText;
+import io.regent.kafka4.common.errors.ApiException;
+import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
+import io.regent.kafka4.common.message.StreamsGroupHeartbeatRequestData;
+import io.regent.kafka4.common.message.StreamsGroupHeartbeatResponseData;
+import io.regent.kafka4.common.message.StreamsGroupHeartbeatResponseData.Status;
+import io.regent.kafka4.common.protocol.Errors;
+import io.regent.kafka4.common.requests.StreamsGroupHeartbeatResponse;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
+import io.regent.kafka4.coordinator.group.streams.StreamsGroupHeartbeatResult;
+import io.regent.metadata.Feature;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * Serves a client's heartbeats for consumer groups (KIP-848) and streams groups (KIP-1071). Any thread may call it.
+ */
+public record Heartbeats(GroupRequests groups, FeatureGate features, GroupClient client) {
+    /** The future never fails: errors are codes in the response. */
+    public CompletableFuture<Kafka4Response> serve(Kafka4Request request) {
+        CompletableFuture<Kafka4Response> response;
+        try {
+            response = request.api() == Kafka4Api.STREAMS_GROUP_HEARTBEAT
+                    ? ofStreams(request.message(StreamsGroupHeartbeatRequestData.class))
+                    : ofConsumer(request.message(ConsumerGroupHeartbeatRequestData.class), request.version());
+        } catch (ApiException refused) {
+            response = CompletableFuture.failedFuture(refused);
+        }
+        return response.exceptionally(failure -> request.getErrorResponse(0, failure));
+    }
+
+    private CompletableFuture<Kafka4Response> ofConsumer(ConsumerGroupHeartbeatRequestData heartbeat, short version) {
+        if (heartbeat.subscribedTopicNames() != null) {
+            requireVisible(heartbeat.subscribedTopicNames());
+        }
+        HeartbeatChecks.check(heartbeat, version);
+        if (heartbeat.serverAssignor() != null) {
+            HeartbeatChecks.checkAssignor(heartbeat.serverAssignor(), groups.assignorNames());
+        }
+        return change(
+                        Feature.GROUP,
+                        heartbeat.groupId(),
+                        heartbeat.memberEpoch(),
+                        shard -> shard.consumerGroupHeartbeat(Relocated.context(client.context()), heartbeat))
+                .thenApply(Kafka4Response::of);
+    }
+
+    private CompletableFuture<Kafka4Response> ofStreams(StreamsGroupHeartbeatRequestData heartbeat) {
+        requireVisible(HeartbeatChecks.validTopics(heartbeat));
+        HeartbeatChecks.check(heartbeat);
+        return change(
+                        Feature.STREAMS,
+                        heartbeat.groupId(),
+                        heartbeat.memberEpoch(),
+                        shard -> shard.streamsGroupHeartbeat(Relocated.context(client.context()), heartbeat))
+                .thenCompose(this::createMissingTopics)
+                .thenApply(Kafka4Response::of);
+    }
+
+    private void requireVisible(List<String> topics) {
+        if (!topics.stream().allMatch(client.mayDescribe(ResourceType.TOPIC, topics))) {
+            throw Errors.TOPIC_AUTHORIZATION_FAILED.exception();
+        }
+    }
+
+    /**
+     * Checks the feature and runs the heartbeat. Callers validate and authorize it first, so that no other heartbeat
+     * can enable a feature.
+     */
+    private <T> CompletableFuture<T> change(
+            Feature feature,
+            String groupId,
+            int memberEpoch,
+            Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> heartbeat) {
+        return features.require(feature, () -> sender(groupId))
+                .thenCompose(enabled -> groups.partitionOf(groupId))
+                .thenCompose(partition -> partition.change(groupId, shard -> {
+                    if (memberEpoch == HeartbeatChecks.JOINING) {
+                        features.checkJoin(feature);
+                    }
+                    return heartbeat.apply(shard);
+                }));
+    }
+
+    private String sender(String groupId) {
+        return "'" + LogText.of(client.context().clientId()) + "' of group " + LogText.of(groupId) + " at "
+                + client.context().clientAddress();
+    }
+
+    private CompletableFuture<StreamsGroupHeartbeatResponseData> createMissingTopics(
+            StreamsGroupHeartbeatResult result) {
+        StreamsGroupHeartbeatResponseData response = result.data();
+        if (result.creatableTopics().isEmpty()) {
+            return CompletableFuture.completedFuture(response);
+        }
+        List<CreatableTopic> missing = result.creatableTopics().values().stream()
+                .map(Heartbeats::creatable)
+                .toList();
+        // Within two intervals, each member sends a heartbeat and learns of a failure.
+        return client.createTopics(missing, 2L * response.heartbeatIntervalMs())
+                .thenApply(obstacle ->
+                        obstacle.map(text -> withObstacle(response, text)).orElse(response));
+    }
+
+    private static CreatableTopic creatable(
+            io.regent.kafka4.common.message.CreateTopicsRequestData.CreatableTopic wanted) {
+        CreatableTopic topic = new CreatableTopic()
+                .setName(wanted.name())
+                .setNumPartitions(wanted.numPartitions())
+                .setReplicationFactor(wanted.replicationFactor());
+        wanted.configs()
+                .forEach(config -> topic.configs()
+                        .add(new CreatableTopicConfig().setName(config.name()).setValue(config.value())));
+        return topic;
+    }
+
+    /**
+     * Adds the obstacle to the status MISSING_INTERNAL_TOPICS, which the state machine reports whenever it asks for
+     * topics.
+     */
+    private static StreamsGroupHeartbeatResponseData withObstacle(
+            StreamsGroupHeartbeatResponseData response, String obstacle) {
+        for (Status status : response.status()) {
+            if (status.statusCode() == StreamsGroupHeartbeatResponse.Status.MISSING_INTERNAL_TOPICS.code()) {
+                status.setStatusDetail(Kafka4Error.shortened(status.statusDetail() + "; " + obstacle));
+            }
+        }
+        return response;
+    }
+}

@@ -1,0 +1,332 @@
+package io.regent.broker.group;
+
+import com.yammer.metrics.core.MetricsRegistry;
+import io.regent.metadata.Feature;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.ExponentialBackoff;
+import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
+import org.apache.kafka.coordinator.group.runtime.CoordinatorEvent;
+import org.apache.kafka.coordinator.group.runtime.EventAccumulator;
+import org.apache.kafka.coordinator.group.runtime.MultiThreadedEventProcessor;
+import org.apache.kafka.server.util.timer.SystemTimer;
+import org.apache.kafka.server.util.timer.SystemTimerReaper;
+import org.apache.kafka.server.util.timer.Timer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes this broker the coordinator of the groups whose partitions of {@code __consumer_offsets} it leads: loads a
+ * partition's groups when this broker is elected, retries failed loads, and unloads them when it resigns.
+ *
+ * <p>Any thread may call it; no call waits for IO.
+ */
+public final class LocalGroupCoordinator implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalGroupCoordinator.class);
+    private static final ExponentialBackoff RELOAD_BACKOFF = new ExponentialBackoff(500, 2, 32_000, 0);
+    /** The default number of event threads. With several, a slow append delays only the groups of its own partition. */
+    private static final int DEFAULT_THREADS = 4;
+
+    /** Kafka's constant for this key is deprecated. */
+    private static final String REQUIRED_ACKS = "offsets.commit.required.acks";
+
+    /** How long closing waits for a running load to finish its current read. */
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
+
+    private final OffsetsTopic logs;
+    private final GroupCoordinatorConfig config;
+    private final GroupRequests requests;
+    private final GroupMetrics groupMetrics;
+    private final GroupCoordinatorRuntimeMetrics partitionMetrics;
+    private final Timer timer;
+    private final MultiThreadedEventProcessor events;
+    private final GroupPartition.Environment environment;
+    /** Runs one load at a time, as Kafka does, since each needs a buffer and much of a disk's throughput. */
+    private final ScheduledThreadPoolExecutor loads = newLoads();
+
+    /**
+     * Matches regular expressions. Each group has at most one task at a time, and the threads start with the first
+     * tasks.
+     */
+    private final ExecutorService background;
+
+    private final Map<Integer, LedPartition> led = new ConcurrentHashMap<>();
+    private volatile int partitionCount;
+    private volatile boolean active;
+    private boolean closed;
+
+    /** A partition that this broker leads; {@code failures} counts failed loads in a row. */
+    private record LedPartition(int leaderEpoch, int failures, GroupPartition groups) {}
+
+    public LocalGroupCoordinator(
+            int brokerId,
+            GroupSettings settings,
+            OffsetsTopic logs,
+            Metrics metrics,
+            MetricsRegistry registry,
+            GroupContext context) {
+        AbstractConfig config = settings.broker();
+        this.timer = new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator"));
+        this.logs = logs;
+        this.config = settings.runtime();
+        this.background = Executors.newFixedThreadPool(
+                config.getInt(GroupKeys.BACKGROUND_THREADS),
+                Thread.ofPlatform().daemon().name("group-regex-resolver-", 0).factory());
+        this.requests = new GroupRequests(this, this.config, context);
+        this.groupMetrics = new GroupMetrics(registry, metrics);
+        this.partitionMetrics = new GroupCoordinatorRuntimeMetrics(metrics);
+        this.events = new MultiThreadedEventProcessor(
+                new LogContext("[GroupCoordinator id=" + brokerId + "] "),
+                "group-coordinator-event-processor-",
+                threads(config),
+                Time.SYSTEM,
+                partitionMetrics,
+                new PatientEvents());
+        this.environment = new GroupPartition.Environment(
+                this.config,
+                config.getShort(REQUIRED_ACKS),
+                logs,
+                events,
+                timer,
+                io.regent.kafka4.common.utils.Time.SYSTEM,
+                groupMetrics,
+                partitionMetrics,
+                settings,
+                context,
+                new GroupTopics(context),
+                GroupMemory.Budget.ofHeap(),
+                background);
+        context.addListener(() -> partitions().forEach(GroupPartition::topicsChanged));
+    }
+
+    /** An event queue with a longer poll. Kafka's threads would wake every 300 ms only to record that they are idle. */
+    private static final class PatientEvents extends EventAccumulator<TopicPartition, CoordinatorEvent> {
+        /** The timeout of a poll. It is short compared with the 30 s windows of the idle metric. */
+        private static final long WAIT_MS = 3_000;
+
+        @Override
+        public CoordinatorEvent poll(long timeout, TimeUnit unit) {
+            return super.poll(timeout == 0 ? 0 : WAIT_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private static int threads(AbstractConfig config) {
+        String key = GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_THREADS_CONFIG;
+        return config.originals().containsKey(key) ? config.getInt(key) : DEFAULT_THREADS;
+    }
+
+    private static ScheduledThreadPoolExecutor newLoads() {
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name("group-metadata-loader").factory());
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return executor;
+    }
+
+    /** @param partitions how many partitions {@code __consumer_offsets} has, or will have */
+    public synchronized void start(IntSupplier partitions) {
+        partitionCount = partitions.getAsInt();
+        active = true;
+    }
+
+    /** Serves group requests; before the start and after the close they get COORDINATOR_NOT_AVAILABLE. */
+    public GroupRequests requests() {
+        return requests;
+    }
+
+    public GroupSettings settings() {
+        return environment.settings();
+    }
+
+    boolean isActive() {
+        return active;
+    }
+
+    Set<String> assignorNames() {
+        return environment.settings().shard().coordinator().consumerGroupAssignors().stream()
+                .map(assignor -> assignor.name())
+                .collect(Collectors.toSet());
+    }
+
+    int partitionFor(String groupId) {
+        if (!active) {
+            throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
+        }
+        return Utils.abs(groupId.hashCode()) % partitionCount;
+    }
+
+    /** The groups of a partition, if this broker leads it. */
+    Optional<GroupPartition> partition(int index) {
+        return Optional.ofNullable(led.get(index)).map(LedPartition::groups);
+    }
+
+    /**
+     * Begins an attempt to convert the groups of the features that this version of {@code /feature} marks as being
+     * disabled.
+     */
+    public GroupRetirement retirement(int featuresVersion, Collection<Feature> features) {
+        return new GroupRetirement(
+                featuresVersion,
+                features,
+                () -> led.values().stream().collect(Collectors.toMap(LedPartition::groups, LedPartition::leaderEpoch)),
+                logs,
+                Time.SYSTEM);
+    }
+
+    Collection<GroupPartition> partitions() {
+        return led.values().stream().map(LedPartition::groups).toList();
+    }
+
+    /**
+     * Called when this broker becomes leader of a partition; topics other than {@code __consumer_offsets} are ignored.
+     */
+    public synchronized void onLeader(TopicPartition partition, int leaderEpoch) {
+        if (!active || !isGroupTopic(partition)) {
+            return;
+        }
+        LedPartition current = led.get(partition.partition());
+        if (current == null || current.groups().hasFailed()) {
+            load(partition, leaderEpoch, 0);
+        } else {
+            // This broker was elected again without resigning, so the loaded groups still match the log.
+            led.put(partition.partition(), new LedPartition(leaderEpoch, current.failures(), current.groups()));
+        }
+    }
+
+    /** Called when this broker no longer leads the partition; the epoch is empty if the partition is deleted. */
+    public synchronized void onResigned(TopicPartition partition, OptionalInt leaderEpoch) {
+        if (!isGroupTopic(partition)) {
+            return;
+        }
+        LedPartition current = led.get(partition.partition());
+        if (current == null || (leaderEpoch.isPresent() && leaderEpoch.getAsInt() < current.leaderEpoch())) {
+            return;
+        }
+        LOG.info("Unloading the groups of {}: this broker is no longer its leader", partition);
+        led.remove(partition.partition());
+        current.groups().resign();
+    }
+
+    private void load(TopicPartition partition, int leaderEpoch, int failures) {
+        GroupPartition groups = new GroupPartition(partition, leaderEpoch, environment);
+        LedPartition before = led.put(partition.partition(), new LedPartition(leaderEpoch, failures, groups));
+        if (before != null) {
+            before.groups().resignInFavorOf(groups);
+        }
+        submit(() -> load(groups), 0);
+    }
+
+    private void load(GroupPartition groups) {
+        if (groups.hasResigned()) {
+            return;
+        }
+        long startMs = Time.SYSTEM.milliseconds();
+        try {
+            long records = new GroupRecordLoader(logs, groups, config.offsetsLoadBufferSize()).load();
+            long endMs = Time.SYSTEM.milliseconds();
+            partitionMetrics.recordPartitionLoadSensor(startMs, endMs);
+            LOG.info("Loaded the groups of {}: {} records in {} ms", groups.id(), records, endMs - startMs);
+            groups.loaded();
+        } catch (Throwable failure) {
+            // An Error is retried too, or these groups would never be loaded.
+            if (!groups.hasResigned()) {
+                LOG.error("Failed to load the groups of {}; retrying after a back-off", groups.id(), failure);
+                groups.loadFailed();
+                scheduleReload(groups);
+            }
+        }
+    }
+
+    private synchronized void scheduleReload(GroupPartition groups) {
+        LedPartition failed = led.get(groups.id().partition());
+        if (failed != null && failed.groups() == groups) {
+            submit(() -> reload(groups), RELOAD_BACKOFF.backoff(failed.failures()));
+        }
+    }
+
+    private synchronized void reload(GroupPartition groups) {
+        LedPartition failed = led.get(groups.id().partition());
+        if (active && failed != null && failed.groups() == groups) {
+            load(groups.id(), failed.leaderEpoch(), failed.failures() + 1);
+        }
+    }
+
+    private void submit(Runnable task, long delayMs) {
+        try {
+            var unused = loads.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("Not loading groups: the coordinator is closed");
+        }
+    }
+
+    /**
+     * Removes the offsets that groups committed for deleted partitions. Later commits, for a topic that was created
+     * again, are kept.
+     */
+    public void onPartitionsDeleted(List<TopicPartition> deleted) {
+        if (!deleted.isEmpty()) {
+            partitions().forEach(groups -> groups.partitionsDeleted(deleted));
+        }
+    }
+
+    private static boolean isGroupTopic(TopicPartition partition) {
+        return partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME);
+    }
+
+    /**
+     * Unloads all groups and ends the threads; waiting requests get an error. It interrupts no thread: an interrupt
+     * closes the file channel of a thread that reads or writes a log.
+     */
+    @Override
+    public void close() {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            active = false;
+        }
+        Collection<GroupPartition> all = partitions();
+        led.clear();
+        loads.shutdown();
+        background.shutdown();
+        all.forEach(GroupPartition::resign);
+        awaitLoads();
+        Utils.closeQuietly(timer, "group coordinator timer");
+        Utils.closeQuietly(events, "group coordinator event processor");
+        // The event threads have ended and queued events are rejected, so this thread may access the groups.
+        all.forEach(GroupPartition::unload);
+        Utils.closeQuietly(partitionMetrics, "group coordinator runtime metrics");
+        Utils.closeQuietly(groupMetrics, "group metrics");
+    }
+
+    private void awaitLoads() {
+        try {
+            if (!loads.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+                LOG.warn("The group loader did not stop within {} ms; continuing the shutdown", CLOSE_TIMEOUT_MS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

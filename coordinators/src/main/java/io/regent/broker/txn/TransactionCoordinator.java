@@ -1,0 +1,201 @@
+package io.regent.broker.txn;
+
+import io.regent.broker.log.PartitionLog;
+import io.regent.common.EssentialThreads;
+import io.regent.common.MonotonicTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
+import org.apache.kafka.coordinator.transaction.TransactionStateManagerConfigs;
+import org.apache.kafka.server.config.ServerConfigs;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Coordinates the transactions whose ids belong to partitions of {@code __transaction_state} that this broker leads.
+ *
+ * <p>Any thread may call it. One thread owns the state: other threads submit tasks to its inbox.
+ */
+public final class TransactionCoordinator implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinator.class);
+
+    /** The most tasks that run between two flushes. */
+    private static final int MAX_TASKS = 1_000;
+
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
+
+    /**
+     * What the coordinator needs from its broker.
+     *
+     * @param partitionCount how many partitions {@code __transaction_state} has, or will have
+     * @param leaderLogs returns the log of a partition, if this broker leads it
+     */
+    public record Environment(
+            int partitionCount,
+            StateLog log,
+            Function<TopicPartition, Optional<PartitionLog>> leaderLogs,
+            PartitionLeaders leaders,
+            MarkerSender markers,
+            ProducerIds producerIds) {}
+
+    private final BlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>();
+    private final AtomicBoolean progressQueued = new AtomicBoolean();
+    private final AtomicBoolean metadataQueued = new AtomicBoolean();
+    private final StateLoader loader;
+    private final TransactionStateMachine stateMachine;
+    private final TransactionMetrics metrics;
+    private final TransactionRequests requests;
+    private final Thread thread;
+    private volatile boolean closed;
+
+    /** @param config the source of the transaction.* keys and request.timeout.ms */
+    public TransactionCoordinator(AbstractConfig config, Environment environment) {
+        int requestTimeoutMs = config.getInt(ServerConfigs.REQUEST_TIMEOUT_MS_CONFIG);
+        this.loader = new StateLoader(
+                environment.leaderLogs(), config.getInt(TransactionLogConfigs.TRANSACTIONS_LOAD_BUFFER_SIZE_CONFIG));
+        this.stateMachine = new TransactionStateMachine(
+                new TransactionStateMachine.Settings(
+                        environment.partitionCount(),
+                        requestTimeoutMs,
+                        config.getInt(TransactionStateManagerConfigs.TRANSACTIONAL_ID_EXPIRATION_MS_CONFIG),
+                        config.getInt(
+                                TransactionStateManagerConfigs
+                                        .TRANSACTIONS_ABORT_TIMED_OUT_TRANSACTION_CLEANUP_INTERVAL_MS_CONFIG),
+                        config.getInt(
+                                TransactionStateManagerConfigs
+                                        .TRANSACTIONS_REMOVE_EXPIRED_TRANSACTIONAL_ID_CLEANUP_INTERVAL_MS_CONFIG)),
+                new TransactionStateMachine.Environment(
+                        environment.log(),
+                        loader::load,
+                        environment.leaders(),
+                        environment.markers(),
+                        environment.producerIds()::next,
+                        Time.SYSTEM::milliseconds,
+                        new MonotonicTime(Time.SYSTEM)::milliseconds,
+                        inbox::add));
+        this.metrics = new TransactionMetrics(stateMachine);
+        this.requests = new TransactionRequests(
+                this, config.getInt(TransactionStateManagerConfigs.TRANSACTIONS_MAX_TIMEOUT_MS_CONFIG));
+        this.thread =
+                Thread.ofPlatform().daemon().name("transaction-coordinator").unstarted(this::run);
+    }
+
+    /** Starts the coordinator. It does not pick up partitions that this broker already leads. */
+    public void start() {
+
+        EssentialThreads.current().watch(thread);
+        thread.start();
+    }
+
+    /**
+     * Called after each metadata update. At most one task is queued, so that none pile up while the thread is stalled.
+     */
+    public void metadataChanged() {
+        if (metadataQueued.compareAndSet(false, true)) {
+            inbox.add(() -> {
+                metadataQueued.set(false);
+                stateMachine.metadataChanged();
+            });
+        }
+    }
+
+    public TransactionRequests requests() {
+        return requests;
+    }
+
+    /** The partition of {@code __transaction_state} that an id belongs to. */
+    int partitionFor(String transactionalId) {
+        return stateMachine.partitionFor(transactionalId);
+    }
+
+    /** Runs a task on the owning thread. Once the coordinator is closed, {@code refusal} runs instead. */
+    void submit(Consumer<TransactionStateMachine> task, Runnable refusal) {
+        inbox.add(() -> {
+            if (closed) {
+                refusal.run();
+            } else {
+                task.accept(stateMachine);
+            }
+        });
+        if (closed && !thread.isAlive()) {
+            runAll();
+        }
+    }
+
+    /** Called for each leader epoch in which this broker leads a partition of {@code __transaction_state}. */
+    public void elected(int partition, int leaderEpoch) {
+        inbox.add(() -> stateMachine.elected(partition, leaderEpoch));
+    }
+
+    /** Called when this broker no longer leads the partition. The epoch is empty if the replica is gone. */
+    public void resigned(int partition, OptionalInt leaderEpoch) {
+        inbox.add(() -> stateMachine.resigned(partition, leaderEpoch));
+    }
+
+    /**
+     * Called when more of any partition is replicated. It only wakes the thread, since each flush checks all
+     * partitions.
+     */
+    public void highWatermarkRaised() {
+        if (progressQueued.compareAndSet(false, true)) {
+            inbox.add(() -> progressQueued.set(false));
+        }
+    }
+
+    private void run() {
+        List<Runnable> tasks = new ArrayList<>();
+        while (!closed) {
+            try {
+                Runnable first = inbox.poll(stateMachine.delayMs(), TimeUnit.MILLISECONDS);
+                if (first != null) {
+                    tasks.add(first);
+                    inbox.drainTo(tasks, MAX_TASKS);
+                }
+            } catch (InterruptedException e) {
+                LOG.warn("The transaction coordinator's thread was interrupted; ignoring the interrupt");
+            }
+            tasks.forEach(TransactionCoordinator::runGuarded);
+            tasks.clear();
+            runGuarded(stateMachine::flush);
+        }
+        runGuarded(stateMachine::close);
+        runAll();
+    }
+
+    private void runAll() {
+        for (Runnable task = inbox.poll(); task != null; task = inbox.poll()) {
+            runGuarded(task);
+        }
+    }
+
+    /** An error in one task must not keep the others from running. */
+    private static void runGuarded(Runnable task) {
+        try {
+            task.run();
+        } catch (Throwable e) {
+            EssentialThreads.taskFailed(e);
+            LOG.error("A task of the transaction coordinator failed; continuing with the next one", e);
+        }
+    }
+
+    /** Fails all pending requests and stops the threads. */
+    @Override
+    public void close() throws InterruptedException {
+        closed = true;
+        inbox.add(() -> {});
+        thread.join(CLOSE_TIMEOUT_MS);
+        metrics.close();
+        loader.close();
+    }
+}

@@ -69,10 +69,8 @@ function planFacts(plan, isCurrent) {
   const { total, done, running, pending, skipped } = plan.moves;
   const moves = [`${number(done)} of ${count(total, 'move')} done`, running > 0 && `${number(running)} running`,
     pending > 0 && `${number(pending)} ${hasEnded(plan) ? 'not made' : 'waiting'}`, skipped > 0 && `${number(skipped)} skipped`];
-  // Until it has measured a rate, the controller estimates with the plan's own limit.
-  const isMisjudged = plan.bytesPerSecond === 0 && plan.lowerRates?.length > 0;
   return hasEnded(plan) ? moves : [...moves, isCurrent && plan.state !== 'waiting-for-controller' && `${byteRate(plan.bytesPerSecond)} in total`,
-    limit(plan), isCurrent && !isMisjudged && timeLeft(plan.secondsLeft)];
+    limit(plan), isCurrent && timeLeft(plan.secondsLeft)];
 }
 
 export function showPlan({ plan, healing, zookeeper }) {

@@ -2,16 +2,11 @@ package io.regent.cli.common;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.regent.metadata.Replicas;
+import io.regent.view.cluster.JsonValues;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.util.Collection;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 
 /** Writes the documents of {@code --json}, in ASCII. Stateless. */
 public final class JsonText {
@@ -22,39 +17,10 @@ public final class JsonText {
         StringWriter text = new StringWriter();
         try (JsonGenerator generator = new JsonFactory().createGenerator(text).useDefaultPrettyPrinter()) {
             generator.setHighestNonEscapedChar('~');
-            write(generator, document);
+            JsonValues.write(generator, document);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return text.toString();
-    }
-
-    private static void write(JsonGenerator json, Object value) throws IOException {
-        switch (value) {
-            case null -> json.writeNull();
-            case Optional<?> optional -> write(json, optional.orElse(null));
-            case OptionalInt optional -> write(json, optional.isPresent() ? optional.getAsInt() : null);
-            case OptionalLong optional -> write(json, optional.isPresent() ? optional.getAsLong() : null);
-            case Boolean flag -> json.writeBoolean(flag);
-            case Number number -> json.writeNumber(number.toString());
-            case Enum<?> constant -> json.writeString(constant.name().toLowerCase(Locale.ROOT));
-            case Replicas replicas -> write(json, replicas.toList());
-            case Collection<?> elements -> {
-                json.writeStartArray();
-                for (Object element : elements) {
-                    write(json, element);
-                }
-                json.writeEndArray();
-            }
-            case Map<?, ?> fields -> {
-                json.writeStartObject();
-                for (Map.Entry<?, ?> field : fields.entrySet()) {
-                    json.writeFieldName(field.getKey().toString());
-                    write(json, field.getValue());
-                }
-                json.writeEndObject();
-            }
-            default -> json.writeString(value.toString());
-        }
     }
 }

@@ -1,10 +1,9 @@
 package io.regent.cli.operations;
 
-import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Lists;
 import io.regent.cli.common.Units;
 import io.regent.metadata.ForeignRate;
 import io.regent.metadata.PlanHead;
+import io.regent.view.cluster.PlanSummary;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,11 +30,6 @@ public record PlanRate(OptionalLong own, Optional<List<ForeignRate>> lower) {
 
     private List<ForeignRate> known() {
         return lower.orElse(List.of());
-    }
-
-    /** The lowest limit of any broker. */
-    OptionalLong inForce() {
-        return known().isEmpty() ? own : OptionalLong.of(known().getFirst().bytesPerSecond());
     }
 
     /** As in "limited to 50 MB/s for each broker". */
@@ -71,7 +65,6 @@ public record PlanRate(OptionalLong own, Optional<List<ForeignRate>> lower) {
 
     /** The lower rates, for {@link Output#result}. */
     public Optional<List<Map<String, Object>>> document() {
-        return lower.map(rates -> Lists.transform(
-                rates, rate -> ImmutableMap.of("broker", rate.brokerId(), "bytesPerSecond", rate.bytesPerSecond())));
+        return lower.map(PlanSummary::rates);
     }
 }

@@ -2,7 +2,6 @@ package io.regent.cli.operations;
 
 import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.cli.common.Units;
@@ -13,13 +12,13 @@ import io.regent.metadata.HealingReport;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanStatus;
+import io.regent.view.cluster.JsonValues;
+import io.regent.view.cluster.PlanSummary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -55,11 +54,21 @@ public record PlanReport(
 
     /** Whether a controller executes the open plan, and none of its moves advances. */
     public static boolean isStuck(OperationZnodes.Stored stored) {
-        return stored.controllerKind() == OperationZnodes.ControllerKind.REGENT
-                && stored.openPlan()
-                        .filter(head -> head.command() != PlanHead.Command.PAUSE)
-                        .isPresent()
-                && stored.status().filter(PlanStatus::isStuck).isPresent();
+        return summaryOf(stored, Optional.empty()).filter(PlanSummary::isStuck).isPresent();
+    }
+
+    private static Optional<PlanSummary> summaryOf(OperationZnodes.Stored stored, Optional<PlanRate> rate) {
+        return stored.head()
+                .map(head -> new PlanSummary(
+                        head,
+                        stored.status().orElse(PlanStatus.NEW),
+                        stored.controllerKind() == OperationZnodes.ControllerKind.REGENT,
+                        rate.flatMap(PlanRate::lower)));
+    }
+
+    /** There must be a plan. */
+    private PlanSummary summary() {
+        return summaryOf(stored, rate).orElseThrow();
     }
 
     /** Whether every move of the plan was made. */
@@ -69,17 +78,6 @@ public record PlanReport(
 
     private PlanStatus status() {
         return stored.status().orElse(PlanStatus.NEW);
-    }
-
-    /** A command counts from when it is stored, even if no controller has seen it. */
-    private PlanStatus.Phase phase(PlanHead head) {
-        return status().phase().hasEnded()
-                ? status().phase()
-                : switch (head.command()) {
-                    case RUN -> PlanStatus.Phase.RUNNING;
-                    case PAUSE -> PlanStatus.Phase.PAUSED;
-                    case CANCEL -> PlanStatus.Phase.CANCELLING;
-                };
     }
 
     /** Why no controller executes the open plan. */
@@ -101,8 +99,8 @@ public record PlanReport(
         PlanStatus.Transfer transfer = status().transfer();
         return state(head) + ": " + Units.number(status().done()) + "/"
                 + Units.count(head.moveCount(), "move") + ", " + copied()
-                + (isCopying() ? ", " + Units.rate(transfer.bytesPerSecond()) : "")
-                + secondsLeft().stream()
+                + (summary().isExecuted() ? ", " + Units.rate(transfer.bytesPerSecond()) : "")
+                + summary().secondsLeft().stream()
                         .mapToObj(left -> ", " + Units.duration(Duration.ofSeconds(left)) + " left")
                         .collect(Collectors.joining());
     }
@@ -120,17 +118,6 @@ public record PlanReport(
                 : status().waiting().stream().map(each -> "Waiting: " + waiting(each));
         return Stream.concat(Stream.concat(stuck, waiting).limit(Output.MAX_LISTED), status().notes().stream())
                 .toList();
-    }
-
-    private boolean isCopying() {
-        return stored.openPlan().isPresent() && blocked().isEmpty();
-    }
-
-    private OptionalLong secondsLeft() {
-        // Until it has measured a rate, the controller estimates with the plan's own limit.
-        boolean isMisjudged = status().transfer().bytesPerSecond() == 0
-                && rate.filter(known -> !known.inForce().equals(known.own())).isPresent();
-        return isCopying() && !isMisjudged ? status().transfer().secondsLeft() : OptionalLong.empty();
     }
 
     private String copied() {
@@ -176,11 +163,13 @@ public record PlanReport(
         lines.add("Copied:    " + copied());
         if (!hasEnded) {
             lines.add("Rate:      "
-                    + (isCopying() ? Units.rate(status.transfer().bytesPerSecond()) + " in all" : "unknown") + ", "
+                    + (summary().isExecuted() ? Units.rate(status.transfer().bytesPerSecond()) + " in all" : "unknown")
+                    + ", "
                     + rate.orElseThrow().text());
             lines.add("Time left: "
-                    + (secondsLeft().isPresent()
-                            ? Units.duration(Duration.ofSeconds(secondsLeft().getAsLong()))
+                    + (summary().secondsLeft().isPresent()
+                            ? Units.duration(
+                                    Duration.ofSeconds(summary().secondsLeft().getAsLong()))
                             : "unknown"));
         }
         section(lines, "Running:", Output.listed(status.running(), status.runningCount(), PlanReport::running));
@@ -198,7 +187,9 @@ public record PlanReport(
     }
 
     private String state(PlanHead head) {
-        return isStuck(stored) && head.command() == PlanHead.Command.RUN ? "stuck" : word(phase(head));
+        return isStuck(stored) && head.command() == PlanHead.Command.RUN
+                ? "stuck"
+                : JsonValues.word(summary().phase());
     }
 
     private String healing(int id, HealingReport.DeadBroker broker) {
@@ -233,7 +224,7 @@ public record PlanReport(
     public Map<String, Object> document() {
         return ImmutableMap.of(
                 "plan",
-                stored.head().map(this::document),
+                summaryOf(stored, rate).map(this::document),
                 "controller",
                 controller(stored),
                 "drained",
@@ -260,12 +251,7 @@ public record PlanReport(
                 "dueMs",
                 broker.dueMs(),
                 "state",
-                word(broker.verdict()));
-    }
-
-    /** A constant as options and documents spell it. */
-    public static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+                JsonValues.word(broker.verdict()));
     }
 
     /** The active controller, for a document. */
@@ -273,63 +259,10 @@ public record PlanReport(
         return ImmutableMap.of("id", stored.controllerId(), "kind", stored.controllerKind());
     }
 
-    private Map<String, Object> document(PlanHead head) {
-        PlanStatus status = status();
+    private Map<String, Object> document(PlanSummary plan) {
         return ImmutableMap.<String, Object>builder()
-                .put("id", head.id())
-                .put("origin", head.origin())
-                .put("createdMs", head.createdMs())
-                .put("phase", phase(head))
+                .putAll(plan.document(PlanSummary.OlderNames.OF_COMMANDS))
                 .put("blocked", blocked())
-                .put("stuck", isStuck(stored))
-                .put("continues", head.continues())
-                .put("accepted", head.accepted().stream().map(PlanReport::word).toList())
-                .put(
-                        "moves",
-                        ImmutableMap.of(
-                                "total",
-                                head.moveCount(),
-                                "done",
-                                status.done(),
-                                "running",
-                                status.runningCount(),
-                                "waiting",
-                                status.pending(head),
-                                "skipped",
-                                status.skipped()))
-                .put("bytesDone", status.transfer().bytesDone())
-                .put("bytesTotal", status.transfer().bytesTotal())
-                .put("bytesPerSecond", isCopying() ? status.transfer().bytesPerSecond() : 0)
-                .put("limitBytesPerSecond", head.bytesPerSecond())
-                .put("limitInForceBytesPerSecond", rate.map(PlanRate::inForce).orElse(OptionalLong.empty()))
-                .put("lowerRates", rate.flatMap(PlanRate::document))
-                .put("secondsLeft", secondsLeft())
-                .put("running", Lists.transform(status.running(), PlanReport::document))
-                .put(
-                        "waiting",
-                        Lists.transform(
-                                status.waiting(),
-                                each -> ImmutableMap.of(
-                                        "reason", each.reason(), "moves", each.moves(), "example", each.example())))
-                .put(
-                        "skipped",
-                        Lists.transform(
-                                status.firstSkipped(),
-                                each -> Output.about(each.partition())
-                                        .put("reason", each.reason())
-                                        .buildOrThrow()))
-                .put("notes", status.notes())
-                .buildOrThrow();
-    }
-
-    private static Map<String, Object> document(PlanStatus.Running move) {
-        return Output.about(move.partition())
-                .put("from", move.from())
-                .put("to", move.to())
-                .put("leader", move.leader())
-                .put("bytesDone", move.bytesDone())
-                .put("bytesTotal", move.bytesTotal())
-                .put("obstacle", move.obstacle())
                 .buildOrThrow();
     }
 }

@@ -9,11 +9,11 @@ import io.regent.cli.common.Terminal;
 import io.regent.cli.common.TextTable;
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.Output;
-import io.regent.cli.operations.PlanReport;
 import io.regent.controller.plan.Goal;
 import io.regent.controller.plan.Layout;
 import io.regent.controller.plan.Proposal;
 import io.regent.metadata.PartitionId;
+import io.regent.view.cluster.JsonValues;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,7 +119,7 @@ record ProposalReport(
             Terminal.printable(broker(id).rack().orElse("-")),
             broker(id).state() == Layout.State.DRAINED && change.before().replicas() > 0
                     ? "draining"
-                    : PlanReport.word(broker(id).state()),
+                    : JsonValues.word(broker(id).state()),
             change(change, load -> Units.number(load.replicas())),
             change(change, load -> Units.number(load.leaders())),
             hasSizes() ? change(change, load -> Units.bytes(load.bytes())) : "-",

@@ -2,8 +2,8 @@ package io.regent.cli.replicas;
 
 import com.google.common.collect.Sets;
 import io.regent.cli.common.Terminal;
-import io.regent.cli.operations.PlanReport;
 import io.regent.metadata.PlanHead;
+import io.regent.view.cluster.JsonValues;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +34,7 @@ final class RiskOptions {
         @Override
         public PlanHead.Risk convert(String text) {
             return Stream.of(PlanHead.Risk.values())
-                    .filter(risk -> PlanReport.word(risk).equalsIgnoreCase(text))
+                    .filter(risk -> JsonValues.word(risk).equalsIgnoreCase(text))
                     .findFirst()
                     .orElseThrow(() -> new TypeConversionException(
                             "'" + Terminal.printable(text) + "' is not refused-writes, overload or full-disks"));
@@ -51,6 +51,6 @@ final class RiskOptions {
     List<String> words() {
         return accepted().isEmpty()
                 ? List.of()
-                : List.of("--accept", accepted().stream().map(PlanReport::word).collect(Collectors.joining(",")));
+                : List.of("--accept", accepted().stream().map(JsonValues::word).collect(Collectors.joining(",")));
     }
 }

@@ -218,8 +218,12 @@ final class StoredData {
         return set;
     }
 
-    /** All records of a partition, up to its current end. */
     private List<ConsumerRecord<String, String>> read(TopicPartition partition) {
+        return read(client, partition);
+    }
+
+    /** All records of a partition, up to its current end. */
+    static List<ConsumerRecord<String, String>> read(Map<String, Object> client, TopicPartition partition) {
         Collection<TopicPartition> one = List.of(partition);
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer =

@@ -18,21 +18,18 @@ import org.apache.curator.test.TestingServer;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Brokers can use the data that commit 1b3762d stored. The README beside the data describes how it was written. */
+/** Brokers can use the data that the released commits stored. The README beside each set of data describes how it was written. */
 class StoredDataIT {
-    private static final String DATA = "/stored-by-1b3762d/";
 
     @TempDir
     private Path directory;
 
-    @BeforeEach
-    void unpackTheCluster() throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(open("cluster.zip"))) {
+    private void unpack(String commit) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(open(commit, "cluster.zip"))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = directory.resolve(entry.getName());
                 Files.createDirectories(file.getParent());
@@ -41,12 +38,13 @@ class StoredDataIT {
         }
     }
 
-    private static InputStream open(String name) {
-        return StoredDataIT.class.getResourceAsStream(DATA + name);
+    private static InputStream open(String commit, String name) {
+        return StoredDataIT.class.getResourceAsStream("/stored-by-" + commit + "/" + name);
     }
 
     @Test
     void aBrokerOpensALogDirectoryAndTheZnodesOfItsCluster() throws Exception {
+        unpack("1b3762d");
         try (TestingServer zooKeeper = new TestingServer(TestPorts.next(), true)) {
             createZnodes(zooKeeper.getConnectString());
             BrokerServer broker = BrokerServer.start(BrokerConfig.fromMap(Map.of(
@@ -65,7 +63,7 @@ class StoredDataIT {
 
     private static void createZnodes(String connect) throws Exception {
         ZooKeeper zooKeeper = new ZooKeeper(connect, 30_000, event -> {});
-        try (InputStream znodes = open("znodes.txt")) {
+        try (InputStream znodes = open("1b3762d", "znodes.txt")) {
             for (String line : new String(znodes.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
                 if (!line.isEmpty()) {
                     String[] znode = line.split(" ", 2);
@@ -87,6 +85,7 @@ class StoredDataIT {
     @Tag("thorough")
     @Test
     void regentClusterKeepsTheBrokersPortsAndOverridesOfItsDirectory() throws Exception {
+        unpack("1b3762d");
         String dir = "--dir=" + directory;
         assertThat(PeerProcess.regent("cluster", "down", dir)).contains("is down");
         int port = TestPorts.next();
@@ -107,5 +106,29 @@ class StoredDataIT {
             PeerProcess.regent("cluster", "down", dir, "--purge");
         }
         assertThat(directory).doesNotExist();
+    }
+
+    @Tag("thorough")
+    @Test
+    void anOpenTransactionOfTheSecondReleaseCanBeCommitted() throws Exception {
+        unpack("cd6429b");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            nodes.start(1, Map.of());
+            new StoredTransactions(nodes).verify();
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void thePlanMarksClaimsLoginsAndTransactionsOfTheThirdReleaseHold() throws Exception {
+        unpack("0f2d4b70");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            StoredOperations operations = new StoredOperations(nodes);
+            operations.start(1);
+            new StoredTransactions(nodes).verify();
+            new StoredLogins(nodes).verify();
+            operations.verify();
+            operations.verifyPlanFile();
+        }
     }
 }

@@ -2,12 +2,18 @@ package io.regent.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.local.LocalSecurity;
 import io.regent.testing.Tables;
+import io.regent.testing.TestPorts;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,8 +40,11 @@ class JmxNamesTest {
 
     @Test
     void everyBeanHasItsNameAndItsAttributes(@TempDir Path dir) throws Exception {
-        try (EmbeddedBroker broker = new EmbeddedBroker(dir.resolve("logs"))) {
+        int tlsPort = TestPorts.next();
+        try (EmbeddedBroker broker = new EmbeddedBroker(dir.resolve("logs"), security(dir, tlsPort))) {
             use(broker);
+            // Beside a second listener, the broker's rate of connections leaves out the inter-broker listener.
+            new Socket(InetAddress.getLoopbackAddress(), tlsPort).close();
             Awaitility.await()
                     .atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(attributesOf(beans()))
@@ -85,10 +94,23 @@ class JmxNamesTest {
                         .map(MBeanFeatureInfo::getName)
                         .sorted()
                         .collect(Collectors.joining(","));
-                String bean = name.getCanonicalName().replaceAll("logDirectory=\"[^\"]*\"", "logDirectory=DIR");
+                String bean = name.getCanonicalName()
+                        .replaceAll("logDirectory=\"[^\"]*\"", "logDirectory=DIR")
+                        .replaceAll("serial=\\w+", "serial=SERIAL");
                 beans.add(bean + " " + attributes);
             }
         }
         return beans;
+    }
+
+    /** A TLS listener and an authorizer have beans of their own. */
+    static Map<String, String> security(Path dir, int tlsPort) throws IOException {
+        Map<String, String> settings =
+                new HashMap<>(LocalSecurity.create(dir.resolve("security"), List.of(), List.of("127.0.0.1"))
+                        .brokerSettings());
+        settings.keySet().removeIf(key -> !key.startsWith("ssl.") && !key.equals("authorizer.class.name"));
+        settings.put("super.users", "User:ANONYMOUS");
+        settings.put("listeners", "PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:" + tlsPort);
+        return settings;
     }
 }

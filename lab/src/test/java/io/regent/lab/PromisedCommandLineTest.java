@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** A script written for commit 1b3762d finds every command and option, and the same exit codes. */
+/** A script written for a released commit finds every command and option, and the same exit codes. */
 class PromisedCommandLineTest {
 
     @Test

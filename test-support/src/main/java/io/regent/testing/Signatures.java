@@ -39,7 +39,7 @@ public final class Signatures {
                 .flatMap(members -> members)
                 .map(member -> member.replace(type.getName() + ".", "")
                         .replaceAll("\\b(public|final|synchronized) ", "")
-                        .replaceAll("\\bjava\\.(\\w+\\.)+", ""))
+                        .replaceAll("\\bjava\\.([a-z]+\\.)+", ""))
                 .toList();
     }
 

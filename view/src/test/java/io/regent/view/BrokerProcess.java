@@ -4,15 +4,18 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.awaitility.Awaitility;
 
 /** A broker in a JVM of its own, which a test can kill. One thread. */
@@ -55,6 +58,16 @@ final class BrokerProcess implements AutoCloseable {
     /** Runs a broker until the process is killed. */
     public static void main(String... arguments) {
         BrokerServer.start(BrokerConfig.load(Path.of(arguments[0]), Map.of())).awaitTermination();
+    }
+
+    /** Adds settings for the next start. */
+    void override(Map<String, String> settings) throws IOException {
+        Properties properties = new Properties();
+        properties.putAll(settings);
+        try (OutputStream out =
+                Files.newOutputStream(directory.resolve("server.properties"), StandardOpenOption.APPEND)) {
+            properties.store(out, null);
+        }
     }
 
     void start() throws IOException {

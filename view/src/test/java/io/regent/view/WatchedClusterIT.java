@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.broker.StartupException;
+import io.regent.local.LocalSecurity;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.znode.BrokerMarksZnode;
 import io.regent.testing.Browser;
@@ -16,11 +17,13 @@ import io.regent.testing.Tables;
 import io.regent.testing.TestPorts;
 import io.regent.zk.client.Curators;
 import io.regent.zk.client.ZkSecurity;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,6 +88,9 @@ class WatchedClusterIT {
         for (int id = 1; id <= BROKERS; id++) {
             BrokerProcess broker = new BrokerProcess(id, directory, zooKeeper.getConnectString());
             BROKER_PROCESSES.add(broker);
+            if (id == BROKERS) {
+                addSecurity(broker);
+            }
             broker.start();
         }
         BROKER_PROCESSES.forEach(BrokerProcess::awaitReady);
@@ -114,6 +120,17 @@ class WatchedClusterIT {
                             .isEmpty());
             consumer.commitSync();
         }
+    }
+
+    /** A TLS listener and an authorizer have series of their own. */
+    private static void addSecurity(BrokerProcess broker) throws IOException {
+        Map<String, String> settings =
+                new HashMap<>(LocalSecurity.create(directory.resolve("security"), List.of(), List.of("127.0.0.1"))
+                        .brokerSettings());
+        settings.keySet().removeIf(key -> !key.startsWith("ssl.") && !key.equals("authorizer.class.name"));
+        settings.put("super.users", "User:ANONYMOUS");
+        settings.put("listeners", "PLAINTEXT://" + broker.address + ",SSL://127.0.0.1:" + TestPorts.next());
+        broker.override(settings);
     }
 
     /** A broker is ready before the controller has announced it. */

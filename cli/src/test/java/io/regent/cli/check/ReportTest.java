@@ -7,6 +7,7 @@ import io.regent.controller.fitness.Finding;
 import io.regent.controller.fitness.Finding.Level;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.testing.Tables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,5 +77,12 @@ class ReportTest {
                 .results()
                 .map(found -> found.group(1))
                 .toList();
+    }
+
+    /** The previous test shows that the manual has the codes of the product. */
+    @Test
+    void everyCodeOfAReleasedCommitStillExists() throws IOException {
+        assertThat(matches(ROW, Path.of("../docs/reference/check.md")))
+                .containsAll(Tables.lines(getClass(), "finding-codes.txt"));
     }
 }

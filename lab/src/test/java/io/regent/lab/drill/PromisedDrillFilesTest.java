@@ -3,6 +3,7 @@ package io.regent.lab.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.common.Units;
+import io.regent.lab.drill.fault.PowerCut;
 import io.regent.lab.drill.fault.Victim;
 import io.regent.testing.Tables;
 import java.net.URISyntaxException;
@@ -20,7 +21,16 @@ import picocli.CommandLine.Model.OptionSpec;
 /** A drill file that was written for a released commit is accepted, and means the same. No drill is run. */
 class PromisedDrillFilesTest {
     @ParameterizedTest
-    @ValueSource(strings = {"any-death", "upgrade", "zookeeper", "every-fault", "own-cluster", "other-cluster"})
+    @ValueSource(
+            strings = {
+                "any-death",
+                "upgrade",
+                "zookeeper",
+                "every-fault",
+                "own-cluster",
+                "other-cluster",
+                "power-and-units"
+            })
     void aFileHasTheSameOptionsAndSteps(String name) throws URISyntaxException {
         List<String> promised = Tables.lines(getClass(), "drill-plans.txt").stream()
                 .filter(line -> line.startsWith(name + ": "))
@@ -58,7 +68,10 @@ class PromisedDrillFilesTest {
                 .orElseThrow();
         String expected =
                 step.expectedMs().isPresent() ? ", expect " + step.expectedMs().getAsLong() + " ms" : "";
+        String power = step.fault() instanceof PowerCut cut
+                ? ", victims " + cut.victims() + ", stagger " + cut.staggerMs() + " ms, damaged " + cut.damaged()
+                : "";
         return step.fault().name() + ", victim " + victim + ", rounds " + step.rounds() + ", pause " + step.pauseMs()
-                + " ms" + expected;
+                + " ms" + expected + power;
     }
 }

@@ -3,10 +3,12 @@ package io.regent.lab.drill.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.node.ActiveController;
+import io.regent.lab.PromisedTable;
 import io.regent.lab.drill.fault.DrainOutcome;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.report.TextRenderer;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -70,5 +72,11 @@ class DrainReportTest {
         assertThat(String.join("\n", TextRenderer.lines(DrillReport.of(drill(copied(87_000_000))))))
                 .containsPattern("Given rate +3 MB/s")
                 .containsPattern("Measured rate +2.9 MB/s");
+    }
+
+    @Test
+    void programsThatReadTheJsonFindEveryField() throws IOException {
+        assertThat(PromisedTable.fieldsOf(DrillReport.of(drill(copied(1)))))
+                .containsAll(PromisedTable.jsonFields("drill --fault drain").toList());
     }
 }

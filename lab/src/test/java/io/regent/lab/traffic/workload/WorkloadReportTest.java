@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Maps;
+import io.regent.lab.PromisedTable;
 import io.regent.lab.ReportText;
 import io.regent.lab.report.Invocation;
 import io.regent.lab.report.JsonRenderer;
@@ -72,5 +74,16 @@ class WorkloadReportTest {
                 .contains(
                         "brokers' processor time for a request, µs|50|900|-|18.00|3.0, Kafka not warm",
                         "after the start: processor time, µs|400|4,000|-|10.00|2.0, met");
+    }
+
+    @Test
+    void programsThatReadTheJsonFindEveryField() throws IOException {
+        for (Workload workload : Workload.values()) {
+            report.add(workload, "Regent", Maps.toMap(List.of(Figure.values()), figure -> 1.0));
+            report.add(workload, "Kafka", Maps.toMap(List.of(Figure.values()), figure -> 2.0));
+        }
+
+        assertThat(PromisedTable.fieldsOf(whole()))
+                .containsAll(PromisedTable.jsonFields("compare traffic").toList());
     }
 }

@@ -1,0 +1,173 @@
+package io.regent.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.cli.cluster.ClusterFiles;
+import io.regent.cli.cluster.ClusterState;
+import io.regent.cli.cluster.NodeName;
+import io.regent.cli.node.NodeProcess;
+import io.regent.cli.operations.CommandCluster;
+import io.regent.cli.operations.CommandCluster.Result;
+import io.regent.testing.Tables;
+import io.regent.testing.TestPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A script that was written for a released commit gets the same exit codes, and finds every field of {@code --json} and of a plan file. */
+@Tag("thorough")
+class PromisedJsonTest {
+    /** The default of {@code offsets.topic.num.partitions}. */
+    private static final int OFFSETS_PARTITIONS = 50;
+
+    @TempDir
+    private Path directory;
+
+    @AutoClose
+    private CommandCluster cluster;
+
+    private Clients clients;
+
+    @Test
+    void everyCommandHasItsExitCodeAndItsFields() throws Exception {
+        cluster = new CommandCluster(directory, 3);
+        clients = Clients.of(cluster);
+        cluster.createTopic(
+                Topic.GROUP_METADATA_TOPIC_NAME, Map.of(), Collections.nCopies(OFFSETS_PARTITIONS, List.of(1)));
+        cluster.createTopic("orders", Map.of("retention.ms", "-1"), List.of(List.of(1, 2)));
+        cluster.createTopic("large", Map.of(), List.of(List.of(1, 2)));
+        cluster.createTopic("deleted", Map.of(), List.of(List.of(1, 2)));
+        cluster.createTopic("single", Map.of(), List.of(List.of(3)));
+
+        topicsAndRecords();
+        groups();
+        nodes();
+        planning();
+        steering();
+        stoppedBroker();
+    }
+
+    private void topicsAndRecords() throws IOException {
+        check("topic create", clients.run("topic create wide --replication-factor 3 --json"));
+        check("topic create, refused", clients.run("topic create wide --json"));
+        check("produce", clients.produce("value\n", "orders -k key -H name=value --json"));
+        eventually("consume", () -> clients.consume("orders -n 1 --json"));
+        eventually("topic list", () -> clients.run("topic list --json"));
+        eventually("topic describe", () -> clients.run("topic describe orders --json"));
+    }
+
+    private void groups() {
+        Map<String, Object> settings = new HashMap<>(cluster.clientSettings());
+        settings.putAll(Map.of("group.id", "billing", "group.instance.id", "one", "auto.offset.reset", "earliest"));
+        try (var member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("orders"));
+            await().atMost(CommandCluster.TIMEOUT)
+                    .until(() -> !member.poll(Duration.ofMillis(100)).isEmpty());
+            member.commitSync();
+            eventually("group list", () -> clients.run("group list --json"));
+            eventually("group describe", () -> clients.run("group describe billing --json"));
+        }
+    }
+
+    private void nodes() throws IOException {
+        eventually("health", () -> clients.run("health --json"));
+        String first = clients.bootstrap().split(",", 2)[0];
+        eventually("health --broker-only", () -> new Clients(first).run("health --broker-only --json"));
+        Path takenId = Files.write(
+                directory.resolve("server.properties"),
+                List.of(
+                        "broker.id=1",
+                        "zookeeper.connect=" + cluster.connect(),
+                        "listeners=PLAINTEXT://127.0.0.1:" + TestPorts.next(),
+                        "log.dirs=" + directory.resolve("new")));
+        eventually("check", () -> CommandCluster.runAsTyped("check --json " + takenId));
+
+        // The nodes run in this JVM, so it stands for their processes.
+        NodeProcess self = NodeProcess.of(ProcessHandle.current());
+        ClusterState state = ClusterState.planned(Utils.getPort(cluster.connect()), Utils.getPort(first), 1)
+                .with(NodeName.ZOOKEEPER, self)
+                .with(NodeName.broker(1), self);
+        ClusterFiles files = new ClusterFiles(directory.resolve("local"));
+        files.writeProperties(state, Map.of("regent.admin.listener", "127.0.0.1:" + TestPorts.next()));
+        state.store(files.state());
+        eventually(
+                "cluster status", () -> CommandCluster.runAsTyped("cluster status --json --dir " + files.directory()));
+    }
+
+    private void planning() throws IOException {
+        // A throttled follower gets about 1 MB in 11 seconds, so a move of this topic stays visible for minutes.
+        clients.produce(("x".repeat(500_000) + "\n").repeat(24), "large").exitsWith(0);
+        Path file = directory.resolve("drain.json");
+        eventually("replicas plan", () -> cluster.run("replicas plan --drain 2 --json --out " + file));
+        check("plan file", new Result(0, Files.readString(file), ""));
+        check(
+                "replicas plan --from",
+                CommandCluster.runAsTyped("replicas plan --brokers 1:a,2:b,3:c --json --from " + file));
+    }
+
+    private void steering() throws IOException {
+        Path file = Files.writeString(directory.resolve("plan.json"), """
+    {"version":1,"drain":[2],"partitions":[
+    {"topic":"large","partition":0,"replicas":[1,3],"from":[1,2]},
+    {"topic":"deleted","partition":0,"replicas":[1,3],"log_dirs":["any","any"]},
+    {"topic":"unknown","partition":0,"replicas":[1,3]}]}""");
+        check("maintenance enter", cluster.run("maintenance enter 3 --force --json"));
+        check("replicas apply", cluster.run("replicas apply --rate 1kB --json " + file));
+        check("topic delete", clients.run("topic delete deleted --json"));
+        eventually("maintenance status", () -> cluster.run("maintenance status --json"));
+        eventually("maintenance check", () -> cluster.run("maintenance check 1 --json"));
+        eventually("replicas status, waiting", () -> cluster.run("replicas status --json"));
+        eventually("replicas pause", () -> cluster.run("replicas pause --json"));
+        eventually("replicas resume", () -> cluster.run("replicas resume --json"));
+        check("maintenance leave", cluster.run("maintenance leave 3 --json"));
+        eventually("replicas status, copying", () -> cluster.run("replicas status --json"));
+        check("replicas cancel", cluster.run("replicas cancel --json"));
+        check("replicas apply --wait", cluster.run("replicas apply --rate none --wait --json " + file));
+        check("replicas release", cluster.run("replicas release 2 --json"));
+    }
+
+    private void stoppedBroker() {
+        cluster.stop(3);
+        eventually("health, broker down", () -> clients.run("health --json"));
+        eventually("maintenance leave, broker down", () -> cluster.run("maintenance leave 3 --timeout 0 --json"));
+    }
+
+    private static void eventually(String name, Supplier<Result> command) {
+        await().pollDelay(Duration.ZERO).atMost(CommandCluster.TIMEOUT).untilAsserted(() -> check(name, command.get()));
+    }
+
+    /** Compares a result with the lines of the table that begin with this name. */
+    private static void check(String name, Result result) throws IOException {
+        String prefix = name + ": ";
+        assertThat(result.out()).as(prefix + result.err()).isNotBlank();
+        Stream<String> lines = Stream.concat(
+                Stream.of(prefix + "exits with " + result.exitCode()),
+                Tables.fieldsOf(prefix, new ObjectMapper().treeToValue(result.json(), Object.class)));
+        assertThat(lines).containsAll(promised(prefix));
+    }
+
+    private static List<String> promised(String prefix) {
+        List<String> lines = Tables.lines(PromisedJsonTest.class, "command-json.txt").stream()
+                .filter(line -> line.startsWith(prefix))
+                .toList();
+        assertThat(lines).as(prefix).isNotEmpty();
+        return lines;
+    }
+}

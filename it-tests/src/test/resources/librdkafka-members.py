@@ -12,6 +12,8 @@ COORDINATOR_MOVES = {
     KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
     KafkaError._WAIT_COORD,
     KafkaError._TRANSPORT,
+    # librdkafka times a heartbeat out after one heartbeat interval, which the tests shorten to 300 ms. It then closes the
+    # connection and fails all requests on it with this code, also a commit that is still waiting for its replication.
     KafkaError._TIMED_OUT,
 }
 

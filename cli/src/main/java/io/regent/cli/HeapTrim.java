@@ -3,6 +3,7 @@ package io.regent.cli;
 import com.yammer.metrics.core.Meter;
 import com.yammer.metrics.core.Metric;
 import com.yammer.metrics.core.MetricName;
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryUsage;
@@ -46,6 +47,7 @@ final class HeapTrim {
 
     private long lastUsedBytes;
     private long lastTrafficBytes;
+    private long lastFullCollections;
     private int quietPeriods;
 
     HeapTrim() {}
@@ -65,10 +67,27 @@ final class HeapTrim {
         while (true) {
             LockSupport.parkNanos(PERIOD_NANOS);
             MemoryUsage heap = memory.getHeapMemoryUsage();
+            noteFullCollections(fullCollections(), heap.getCommitted());
             if (isDue(heap.getUsed(), heap.getCommitted(), trafficBytes())) {
                 memory.gc();
+                lastFullCollections = fullCollections();
                 trimmed(memory.getHeapMemoryUsage().getCommitted());
             }
+        }
+    }
+
+    private static long fullCollections() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> collector.getName().equals("G1 Old Generation"))
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
+    }
+
+    /** A full collection from another cause, such as a heap dump, counts as a trim: repeating it would free nothing. */
+    void noteFullCollections(long count, long committedBytes) {
+        if (count != lastFullCollections) {
+            lastFullCollections = count;
+            trimmed(committedBytes);
         }
     }
 

@@ -77,4 +77,16 @@ class HeapTrimTest {
         serving.isDue(1_000, 256L << 20, 10);
         assertThat(serving.isDue(1_000, 256L << 20, 10)).isTrue();
     }
+
+    @Test
+    void aFullCollectionFromAnotherCauseIsNotRepeatedUntilTheHeapGrows() {
+        HeapTrim watcher = new HeapTrim();
+        long committed = 2 * HeapTrim.WORTH_BYTES;
+        for (int period = 0; period <= HeapTrim.QUIET_PERIODS; period++) {
+            watcher.noteFullCollections(1, committed);
+            assertThat(watcher.isDue(0, committed, 0)).isFalse();
+        }
+        watcher.noteFullCollections(1, 2 * committed);
+        assertThat(watcher.isDue(0, 2 * committed, 0)).isTrue();
+    }
 }

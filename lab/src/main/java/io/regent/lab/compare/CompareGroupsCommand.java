@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
                     + " heap and the JVM's C1 compiler. Exits 1 if a member loses a partition, or a partition has two owners.",
             "",
             "Without --kraft-home, a source checkout downloads Apache Kafka with Maven into it-tests/peers/kafka-4."
-                    + " Kafka runs without logging; Regent logs as usual."
+                    + " Both log at level INFO."
         })
 final class CompareGroupsCommand implements Runnable {
     private static final int MAX_ROUNDS = 100;
@@ -103,8 +103,10 @@ final class CompareGroupsCommand implements Runnable {
         requireWithin("--rounds", rounds, 1, MAX_ROUNDS);
         files.check();
         PrintWriter out = spec.commandLine().getOut();
-        List<DrilledSystem> systems =
-                List.of(DrilledSystem.regent(), DrilledSystem.kafka(KafkaMode.kraft, kraftHome, "--kraft-home", out));
+        List<DrilledSystem> systems = List.of(
+                DrilledSystem.regent(),
+                DrilledSystem.kafka(KafkaMode.kraft, kraftHome, "--kraft-home", out)
+                        .withLogging());
         ClassArchive.prepare(out::println);
         out.println("On " + invocation.machine());
         List<GroupsReport.Series> all = new ArrayList<>();

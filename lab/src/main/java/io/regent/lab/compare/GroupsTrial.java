@@ -76,13 +76,15 @@ final class GroupsTrial {
                 KafkaClients.await(
                         admin.createTopics(List.of(topic)).all(), "create the topic " + each.topic(), TOPIC_TIMEOUT);
             }
-            crowd.join(clients, WARM_UP);
             // A broker may still be creating the logs after the controller has responded.
             Map<TopicPartition, OffsetSpec> all = IntStream.range(0, shape.partitions())
                     .boxed()
                     .collect(Collectors.toMap(
                             number -> new TopicPartition(shape.topic(), number), number -> OffsetSpec.latest()));
             KafkaClients.await(admin.listOffsets(all).all(), "read the offsets of " + shape.topic(), TOPIC_TIMEOUT);
+            // The warm-up comes last. Its members would otherwise retry while the logs are created, and the
+            // broker that takes longer for that would begin the measurement with more of its code compiled.
+            crowd.join(clients, WARM_UP);
         }
     }
 }

@@ -13,13 +13,19 @@ import java.util.List;
  */
 public final class KRaftLauncher implements NodeLauncher {
     private final KafkaLibraries libraries;
+    private final List<String> jvm;
 
     /**
      * @param home an unpacked Kafka distribution, or its {@code libs} directory
      * @throws io.regent.cli.common.CommandFailure when there is no Kafka
      */
     public KRaftLauncher(Path home) {
-        this.libraries = KafkaLibraries.in(home);
+        this(KafkaLibraries.in(home), BrokerJvm.SEVERAL_ON_ONE_MACHINE);
+    }
+
+    private KRaftLauncher(KafkaLibraries libraries, List<String> jvm) {
+        this.libraries = libraries;
+        this.jvm = List.copyOf(jvm);
     }
 
     /** Kafka's version, from the name of its jar. */
@@ -40,10 +46,7 @@ public final class KRaftLauncher implements NodeLauncher {
 
     @Override
     public List<String> brokerCommand(Path properties) {
-        return libraries.command(
-                BrokerJvm.SEVERAL_ON_ONE_MACHINE,
-                "kafka.Kafka",
-                properties.toAbsolutePath().toString());
+        return libraries.command(jvm, "kafka.Kafka", properties.toAbsolutePath().toString());
     }
 
     /** Whether this Kafka is older than version 4. */
@@ -51,11 +54,11 @@ public final class KRaftLauncher implements NodeLauncher {
         return libraries.knowsZooKeeper();
     }
 
-    /** As {@link #brokerCommand}, but Kafka 4 logs at level INFO. Without a logging configuration it logs errors only. */
-    public List<String> loggingCommand(Path properties) {
-        List<String> command = new ArrayList<>(brokerCommand(properties));
-        command.add(1, "-Dlog4j2.level=INFO");
-        return command;
+    /** A launcher whose Kafka 4 logs at level INFO. Without a logging configuration, Kafka logs errors only. */
+    public KRaftLauncher withLogging() {
+        List<String> options = new ArrayList<>(jvm);
+        options.add("-Dlog4j2.level=INFO");
+        return new KRaftLauncher(libraries, options);
     }
 
     /** The command that formats a node's log directories, which has to run before the node's first start. */

@@ -50,7 +50,8 @@ final class KafkaNodes implements AutoCloseable {
 
     private void launch(CopiedNode node) {
         try {
-            processes.put(node, Processes.startBound(launcher.loggingCommand(node.newProperties()), node.log()));
+            processes.put(
+                    node, Processes.startBound(launcher.withLogging().brokerCommand(node.newProperties()), node.log()));
         } catch (IOException e) {
             throw new CommandFailure("cannot start Kafka's " + node.name() + ": " + e.getMessage(), e);
         }

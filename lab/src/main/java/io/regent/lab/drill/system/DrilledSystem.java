@@ -27,6 +27,13 @@ public sealed interface DrilledSystem {
      */
     OwnCluster start(ClusterShape shape, Consumer<String> progress);
 
+    /** This system with Kafka 4's logging at level INFO, which is Regent's level and that of Kafka's distribution. */
+    default DrilledSystem withLogging() {
+        return this instanceof Quorum quorum
+                ? new Quorum(name(), quorum.launcher().withLogging())
+                : this;
+    }
+
     static DrilledSystem regent() {
         return new OnZooKeeper("Regent", new RegentLauncher());
     }

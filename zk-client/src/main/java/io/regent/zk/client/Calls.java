@@ -115,18 +115,21 @@ public final class Calls {
                 return;
             }
             int index = started++;
-            var unused = call.apply(items.get(index)).whenComplete((result, thrown) -> {
-                if (thrown != null) {
-                    done.completeExceptionally(thrown);
-                    return;
-                }
-                results.set(index, result);
-                if (++finished == items.size()) {
-                    done.complete(results);
-                } else {
-                    next();
-                }
-            });
+            // Composing turns an exception of the call into a failure. The callback below would swallow it.
+            var unused = CompletableFuture.completedFuture(items.get(index))
+                    .thenCompose(call)
+                    .whenComplete((result, thrown) -> {
+                        if (thrown != null) {
+                            done.completeExceptionally(thrown);
+                            return;
+                        }
+                        results.set(index, result);
+                        if (++finished == items.size()) {
+                            done.complete(results);
+                        } else {
+                            next();
+                        }
+                    });
         }
     }
 }

@@ -4,6 +4,7 @@ import io.regent.common.LogText;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.WatchedZnode;
+import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.Znode;
@@ -43,9 +44,10 @@ public final class Notifications<K> {
 
     /**
      * @param keys the keys that new notifications name, each once, in the order of the changes
-     * @param isComplete false if other keys may have changed too: the connection is new, or a notification is gone or cannot be parsed
+     * @param isComplete false if other keys may have changed too: a notification is gone, or cannot be read or parsed
+     * @param isNewConnection whether this is the first read of a connection, before which notifications may have been removed
      */
-    public record News<K>(Set<K> keys, boolean isComplete) {}
+    public record News<K>(Set<K> keys, boolean isComplete, boolean isNewConnection) {}
 
     private final ZkSession session;
     private final List<String> parents;
@@ -56,6 +58,11 @@ public final class Notifications<K> {
 
     private boolean isNewConnection = true;
 
+    private volatile List<? extends WatchedZnode<?>> watches = List.of();
+
+    /** Whether the last listing was denied. A server without persistent watches then denies the watch too. */
+    private boolean wasDenied;
+
     /** @param parents the znodes whose children are the notifications */
     public Notifications(ZkSession session, List<String> parents, Decoder<K> decoder) {
         this.session = session;
@@ -65,7 +72,7 @@ public final class Notifications<K> {
 
     /** Runs the reader now, after each notification and on each new connection, as {@link WatchedZnode} does. Any thread may call it. */
     public <T> void watch(Function<ZkHandle, CompletableFuture<T>> reader, Consumer<T> receiver) {
-        List<WatchedZnode<T>> watches = parents.stream()
+        watches = parents.stream()
                 .map(parent -> new WatchedZnode<>(parent, AddWatchMode.PERSISTENT, session, null, reader, receiver))
                 .toList();
         ZkSession.Listener listener = new ZkSession.Listener() {
@@ -91,6 +98,12 @@ public final class Notifications<K> {
     /** Reads the notifications that no successful call in this session has read. */
     public CompletableFuture<News<K>> readNew(ZkHandle handle) {
         return Calls.pipeline(parents, parents.size(), parent -> list(handle, parent))
+                .whenComplete((listed, thrown) -> {
+                    if (thrown == null && wasDenied) {
+                        watches.forEach(watched -> watched.watch(handle));
+                    }
+                    wasDenied = thrown != null && ZkFailure.of(thrown).is(Code.NOAUTH);
+                })
                 .thenCompose(listed -> {
                     Set<String> existing = new HashSet<>();
                     listed.forEach(existing::addAll);
@@ -100,7 +113,7 @@ public final class Notifications<K> {
                             .filter(path -> !readAtMs.containsKey(path))
                             .sorted()
                             .toList();
-                    return Calls.readAll(handle, unread, 1).thenApply(this::decode);
+                    return readPermitted(handle, unread).thenApply(read -> decode(unread, read));
                 });
     }
 
@@ -110,20 +123,44 @@ public final class Notifications<K> {
                         names -> names.stream().map(name -> parent + "/" + name).toList());
     }
 
-    private News<K> decode(List<Optional<Znode>> read) {
-        boolean isComplete = !isNewConnection && read.stream().allMatch(Optional::isPresent);
-        isNewConnection = false;
+    /** One denied read fails its whole batch. The notifications are then read one by one, and a denied one counts as gone. */
+    private CompletableFuture<List<Optional<Znode>>> readPermitted(ZkHandle handle, List<String> paths) {
+        return Calls.readAll(handle, paths, 1)
+                .exceptionallyCompose(thrown -> ZkFailure.of(thrown).is(Code.NOAUTH)
+                        ? Calls.pipeline(
+                                paths,
+                                session.settings().maxInFlight(),
+                                path -> handle.read(path).exceptionally(Notifications::skipDenied))
+                        : CompletableFuture.failedFuture(thrown));
+    }
+
+    private static Optional<Znode> skipDenied(Throwable thrown) {
+        ZkFailure failure = ZkFailure.of(thrown);
+        if (!failure.is(Code.NOAUTH)) {
+            throw failure;
+        }
+        LOG.warn("Cannot read a notification: {}. All values are read again", failure.getMessage());
+        return Optional.empty();
+    }
+
+    private News<K> decode(List<String> paths, List<Optional<Znode>> read) {
+        paths.forEach(path -> readAtMs.put(path, session.thread().nowMs()));
+        boolean isComplete = read.stream().allMatch(Optional::isPresent);
         Set<K> keys = new LinkedHashSet<>();
         for (Znode znode : read.stream().flatMap(Optional::stream).toList()) {
-            readAtMs.put(znode.path(), session.thread().nowMs());
             try {
                 keys.add(decoder.decode(znode.path(), znode.data()));
             } catch (BadZnodeException e) {
-                LOG.warn("Cannot parse the notification {}: {}", e.path(), LogText.of(e.reason()));
+                LOG.warn(
+                        "Cannot parse the notification {}: {}. All values are read again",
+                        e.path(),
+                        LogText.of(e.reason()));
                 isComplete = false;
             }
         }
-        return new News<>(keys, isComplete);
+        News<K> news = new News<>(keys, isComplete, isNewConnection);
+        isNewConnection = false;
+        return news;
     }
 
     /** Removes old notifications. Every broker does this, so some may be gone already. */

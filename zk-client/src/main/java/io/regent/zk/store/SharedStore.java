@@ -9,7 +9,9 @@ import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.ZkUnreachableException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -49,6 +51,9 @@ public final class SharedStore<K, V> implements AutoCloseable {
     private final ZkSession session;
     private final Runnable closeSession;
 
+    /** The updates that have not ended. A closed session would never complete them. */
+    private final Set<CompletableFuture<?>> openUpdates = ConcurrentHashMap.newKeySet();
+
     private volatile StoreMirror<K, V> mirror;
     private volatile boolean isClosed;
 
@@ -75,7 +80,7 @@ public final class SharedStore<K, V> implements AutoCloseable {
      */
     public void start(Listener<K, V> listener) {
         Notifications<K> notifications = new Notifications<>(session, layout.notificationParents(), layout::notified);
-        mirror = new StoreMirror<>(layout, notifications, listener);
+        mirror = new StoreMirror<>(layout, notifications, listener, session.settings());
         try {
             RetriedCall.call(session, mirror::load).get();
         } catch (InterruptedException e) {
@@ -99,19 +104,29 @@ public final class SharedStore<K, V> implements AutoCloseable {
      *
      * @param changes called once on the session's thread, when the listener has all earlier changes. Each function gets the stored
      *     value and returns the new one. It is called again after a conflict or a lost reply, and so may get its own result.
-     * @return the failures by key, such as what a function threw. The future fails if the store cannot be reached. After a
+     * @return the failures by key, such as what a function threw. The future fails, with an exception that is not wrapped,
+     *     if the store cannot be reached or is closed. After a
      *     {@link TimeoutException} a change may have taken effect.
      */
+    @SuppressWarnings("CollectionUndefinedEquality") // The futures are compared by identity.
     public CompletableFuture<Map<K, ApiException>> update(Supplier<Map<K, UnaryOperator<Optional<V>>>> changes) {
+        CompletableFuture<Map<K, ApiException>> result = new CompletableFuture<>();
+        openUpdates.add(result);
+        var unusedRemoval = result.whenComplete((failures, thrown) -> openUpdates.remove(result));
         if (isClosed) {
-            return CompletableFuture.failedFuture(new TimeoutException("The broker is shutting down"));
+            failOpenUpdates();
+            return result;
         }
         StoreUpdate<K, V> update = new StoreUpdate<>(session, layout, mirror, changes);
-        return RetriedCall.call(session, handle -> enqueue(update::attempt))
+        var unused = RetriedCall.call(session, handle -> enqueue(update::attempt))
                 .exceptionallyCompose(thrown -> thrown instanceof ZkUnreachableException
                         ? CompletableFuture.completedFuture(
                                 update.giveUp(new TimeoutException("ZooKeeper cannot be reached")))
-                        : CompletableFuture.failedFuture(thrown));
+                        : CompletableFuture.failedFuture(thrown))
+                .handle((failures, thrown) -> thrown == null
+                        ? result.complete(failures)
+                        : result.completeExceptionally(Errors.maybeUnwrapException(thrown)));
+        return result;
     }
 
     /** Without a connection a task fails at once, so that the tasks do not wait for an outage one after the other. */
@@ -149,10 +164,15 @@ public final class SharedStore<K, V> implements AutoCloseable {
         });
     }
 
-    /** Changes that have not ended are dropped. The broker has closed its connections by then, so no client waits for them. */
+    /** Ends the session, and fails the updates that have not ended. */
     @Override
     public void close() {
         isClosed = true;
         closeSession.run();
+        failOpenUpdates();
+    }
+
+    private void failOpenUpdates() {
+        openUpdates.forEach(open -> open.completeExceptionally(new TimeoutException("The broker is shutting down")));
     }
 }

@@ -3,11 +3,13 @@ package io.regent.zk.store;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
+import com.google.common.math.IntMath;
 import io.regent.common.LogText;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSettings;
 import io.regent.zk.client.Znode;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,8 +25,8 @@ final class StoreMirror<K, V> {
     /** The version of a znode that does not exist. */
     static final int ABSENT = -1;
 
-    /** How many values are read or written at once. This is half of what a server accepts before it throttles its clients. */
-    static final int CALLS_IN_FLIGHT = 500;
+    /** With the default of {@code zookeeper.max.in.flight.requests}, this gives half of the calls at which a server throttles. */
+    private static final int CALLS_PER_REQUEST_IN_FLIGHT = 50;
 
     record Stored<V>(Optional<V> value, int version) {}
 
@@ -32,6 +34,7 @@ final class StoreMirror<K, V> {
     private final List<String> parents;
     private final Notifications<K> notifications;
     private final SharedStore.Listener<K, V> listener;
+    private final int callsInFlight;
 
     /** The keys of which the listener has a value. */
     private final Set<K> present = new HashSet<>();
@@ -45,11 +48,21 @@ final class StoreMirror<K, V> {
     /** Whether the listener has the changes of all notifications that were read. */
     private boolean isCurrent;
 
-    StoreMirror(ZnodeLayout<K, V> layout, Notifications<K> notifications, SharedStore.Listener<K, V> listener) {
+    StoreMirror(
+            ZnodeLayout<K, V> layout,
+            Notifications<K> notifications,
+            SharedStore.Listener<K, V> listener,
+            ZkSettings settings) {
         this.layout = layout;
         this.parents = ImmutableList.copyOf(Iterables.concat(layout.parents().keySet(), layout.notificationParents()));
         this.notifications = notifications;
         this.listener = listener;
+        this.callsInFlight = IntMath.saturatedMultiply(settings.maxInFlight(), CALLS_PER_REQUEST_IN_FLIGHT);
+    }
+
+    /** How many values are read or written at once. */
+    int callsInFlight() {
+        return callsInFlight;
     }
 
     /** Creates the parents that are missing, and reads everything. */
@@ -74,10 +87,9 @@ final class StoreMirror<K, V> {
         var unused = handle.sync("/");
         return notifications
                 .readNew(handle)
-                .exceptionallyCompose(thrown -> ZkFailure.of(thrown).is(Code.NOAUTH)
-                        ? CompletableFuture.completedFuture(new Notifications.News<K>(Set.of(), false))
-                        : CompletableFuture.failedFuture(thrown))
-                .thenCompose(news -> wasCurrent && news.isComplete()
+                // A deleted parent is listed as an empty one.
+                .thenCombine(requireExisting(handle, layout.notificationParents()), (news, existing) -> news)
+                .thenCompose(news -> wasCurrent && news.isComplete() && !news.isNewConnection()
                         ? CompletableFuture.completedFuture(news.keys())
                         : allKeys(handle))
                 .thenCompose(keys -> refresh(handle, List.copyOf(Sets.union(keys, unreadable.keySet()))))
@@ -89,7 +101,7 @@ final class StoreMirror<K, V> {
         return requireData(handle)
                 .thenCompose(intact -> Calls.pipeline(
                         List.copyOf(layout.parents().entrySet()),
-                        CALLS_IN_FLIGHT,
+                        callsInFlight,
                         parent -> handle.children(parent.getKey())
                                 .thenAccept(names ->
                                         names.stream().map(parent.getValue()).forEach(keys::add))))
@@ -101,20 +113,23 @@ final class StoreMirror<K, V> {
         return clusterId
                 .map(id -> ClusterIdCheck.require(handle, id))
                 .orElseGet(() -> CompletableFuture.completedFuture(null))
-                .thenCompose(ours -> handle.readAll(parents))
-                .thenAccept(read -> {
-                    int missing = read.indexOf(Optional.<Znode>empty());
-                    if (missing >= 0) {
-                        throw new ZkFailure(Code.NONODE, parents.get(missing));
-                    }
-                });
+                .thenCompose(ours -> requireExisting(handle, parents));
+    }
+
+    private static CompletableFuture<Void> requireExisting(ZkHandle handle, List<String> paths) {
+        return handle.readAll(paths).thenAccept(read -> {
+            int missing = read.indexOf(Optional.<Znode>empty());
+            if (missing >= 0) {
+                throw new ZkFailure(Code.NONODE, paths.get(missing));
+            }
+        });
     }
 
     private CompletableFuture<Void> refresh(ZkHandle handle, List<K> keys) {
         Map<K, Optional<V>> values = new HashMap<>();
         return Calls.pipeline(
                         keys,
-                        CALLS_IN_FLIGHT,
+                        callsInFlight,
                         key -> read(handle, key)
                                 .thenAccept(found -> found.ifPresent(stored -> values.put(key, stored.value()))))
                 .thenRun(() -> publish(values));
@@ -153,8 +168,9 @@ final class StoreMirror<K, V> {
 
     private Optional<Stored<V>> report(K key, BadZnodeException bad) {
         String problem = LogText.of(bad.getMessage());
-        if (!problem.equals(unreadable.put(key, problem))) {
+        if (!problem.equals(unreadable.get(key))) {
             listener.unreadable(key, problem);
+            unreadable.put(key, problem);
         }
         return Optional.empty();
     }

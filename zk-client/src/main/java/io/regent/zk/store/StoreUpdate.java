@@ -63,9 +63,7 @@ final class StoreUpdate<K, V> {
                         pending = new HashMap<>(changes.get());
                     }
                     return Calls.pipeline(
-                            List.copyOf(pending.keySet()),
-                            StoreMirror.CALLS_IN_FLIGHT,
-                            key -> change(handle, key, settled));
+                            List.copyOf(pending.keySet()), mirror.callsInFlight(), key -> change(handle, key, settled));
                 })
                 .thenApply(ended -> {
                     mirror.publish(settled);

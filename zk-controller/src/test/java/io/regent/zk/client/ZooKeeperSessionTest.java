@@ -149,7 +149,7 @@ class ZooKeeperSessionTest {
         assertThat(get(znodes.topicConfigs(List.of("s", "t")))).isEqualTo(Map.of("t", Map.of("retention.ms", "5")));
 
         List<String> reported = new CopyOnWriteArrayList<>();
-        new EntityConfigs(session).watch(reported::add);
+        new EntityConfigs(session).watch(reported::add, () -> {});
         await().until(() -> reported.equals(List.of("topics/t")));
         zk.create("/config/changes/config_change_0000000004", "garbage");
         zk.create("/config/changes/config_change_0000000005", "{\"version\":2,\"entity_path\":\"brokers/<default>\"}");

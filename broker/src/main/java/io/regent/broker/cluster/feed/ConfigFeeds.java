@@ -136,9 +136,10 @@ public final class ConfigFeeds {
     /** Starts to watch for changes. Those since {@link InitialState#read} are still reported. */
     public void start(Scheduler scheduler) {
         feeds.forEach(EntityConfigCache::retry);
-        new EntityConfigs(cluster.session()).watch(entity -> feeds.forEach(feed -> feed.changed(entity)));
+        Runnable readAllLater = () -> feeds.forEach(EntityConfigCache::readAllLater);
+        new EntityConfigs(cluster.session()).watch(entity -> feeds.forEach(feed -> feed.changed(entity)), readAllLater);
         // Notifications that were deleted while there was no session are never reported.
-        cluster.session().addListener(handle -> feeds.forEach(EntityConfigCache::readAllLater));
+        cluster.session().addListener(handle -> readAllLater.run());
         var unused = scheduler.schedule(
                 "missing-configs", () -> feeds.forEach(EntityConfigCache::retry), RETRY_MS, RETRY_MS);
     }

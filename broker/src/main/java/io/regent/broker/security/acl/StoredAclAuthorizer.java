@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -65,7 +66,11 @@ final class StoredAclAuthorizer implements Authorizer {
     /** @throws StartupException if the ACLs, or those of one resource, cannot be read */
     @Override
     public Map<Endpoint, CompletableFuture<Void>> start(AuthorizerServerInfo server) {
-        store.start(new Follower());
+        try {
+            store.start(new Follower());
+        } catch (KafkaException e) {
+            throw StartupException.of(e);
+        }
         table.loaded();
         loaded = true;
         LOG.info("Loaded {} ACLs", table.size());

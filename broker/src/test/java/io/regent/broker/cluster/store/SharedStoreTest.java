@@ -21,6 +21,7 @@ import io.regent.zk.store.Notifications;
 import io.regent.zk.store.SharedStore;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
@@ -44,11 +47,15 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.data.ACL;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With the layout of ACLs, over a real ZooKeeper. */
 @Tag("thorough")
@@ -59,6 +66,10 @@ class SharedStoreTest {
     private static final ConditionFactory SOON =
             await().pollInterval(Duration.ofMillis(20)).atMost(Duration.ofSeconds(90));
 
+    private static final String CHANGES = "/kafka-acl-changes";
+    private static final List<ACL> NO_READ =
+            Collections.singletonList(new ACL(ZooDefs.Perms.ALL & ~ZooDefs.Perms.READ, ZooDefs.Ids.ANYONE_ID_UNSAFE));
+
     private ZkFixture zk;
 
     /** One broker's store, with the faults that a test can inject. */
@@ -67,11 +78,17 @@ class SharedStoreTest {
         final Set<ResourcePattern> unreadable = ConcurrentHashMap.newKeySet();
         final AtomicInteger valuesPassed = new AtomicInteger();
         final AtomicLong passedMs = new AtomicLong();
+        final AtomicBoolean throwsOnce = new AtomicBoolean();
         final LossyProxy proxy = zk.proxy();
         final ZooKeeperSession session;
         final SharedStore<ResourcePattern, Set<AccessControlEntry>> store;
 
         Node() throws Exception {
+            this(false);
+        }
+
+        Node(boolean hasOldServer) throws Exception {
+            proxy.pretendOld(hasOldServer);
             session = zk.session("acls", proxy);
             store = new SharedStore<>("ACLs", LAYOUT, new ShiftedSession(session, passedMs), session::close);
             store.start(this);
@@ -79,13 +96,21 @@ class SharedStoreTest {
 
         @Override
         public void changed(Map<ResourcePattern, Optional<Set<AccessControlEntry>>> values) {
+            throwIfTold();
             valuesPassed.addAndGet(values.size());
             values.forEach((key, value) -> copy.compute(key, (same, old) -> value.orElse(null)));
         }
 
         @Override
         public void unreadable(ResourcePattern key, String problem) {
+            throwIfTold();
             unreadable.add(key);
+        }
+
+        private void throwIfTold() {
+            if (throwsOnce.getAndSet(false)) {
+                throw new IllegalStateException("the listener fails");
+            }
         }
 
         CompletableFuture<Map<ResourcePattern, ApiException>> add(ResourcePattern resource, String... users) {
@@ -227,7 +252,8 @@ class SharedStoreTest {
             return waiting.stream().allMatch(CompletableFuture::isDone);
         });
 
-        waiting.forEach(change -> assertThatThrownBy(change::get).hasCauseInstanceOf(TimeoutException.class));
+        waiting.forEach(change ->
+                assertThat(change.handle((failures, thrown) -> thrown).join()).isInstanceOf(TimeoutException.class));
         assertThat(node.copy).containsEntry(ORDERS, entries("alice"));
         new Node().add(ORDERS, "carol").get();
         node.proxy.restore();
@@ -330,5 +356,138 @@ class SharedStoreTest {
 
         SOON.until(() -> node.copy.containsKey(ORDERS));
         assertThat(node.valuesPassed).hasValue(1_201);
+    }
+
+    @Test
+    void closingFailsTheChangesThatHaveNotEnded() throws Exception {
+        Node node = new Node();
+        node.proxy.partition();
+        var waiting = node.add(ORDERS, "alice");
+
+        node.store.close();
+
+        assertThat(waiting).isCompletedExceptionally();
+        assertThat(node.add(ORDERS, "bob")).isCompletedExceptionally();
+    }
+
+    @Test
+    void aChangeDoesNotDropValuesWhoseTreeWasDeletedDuringTheSession() throws Exception {
+        new Node().add(ORDERS, "alice").get();
+        Node node = new Node();
+        CuratorFramework tool = tool();
+        tool.delete().deletingChildrenIfNeeded().forPath("/kafka-acl");
+        tool.delete().deletingChildrenIfNeeded().forPath(CHANGES);
+
+        var change = node.store.update(() -> Map.of(ORDERS, stored -> stored));
+
+        assertThatThrownBy(change::get).hasMessageContaining("NONODE at " + CHANGES);
+        assertThat(node.copy).containsEntry(ORDERS, entries("alice"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void followsAgainOnceItMayListTheNotifications(boolean hasOldServer) throws Exception {
+        Node node = new Node(hasOldServer);
+        CuratorFramework tool = tool();
+        node.store.update(Map::of).get();
+        zk.admin.setACL(CHANGES, NO_READ, -1);
+        write(tool, ORDERS, LAYOUT.encode(entries("alice")));
+        announce(tool, "TOPIC:orders");
+        assertThatThrownBy(() -> node.store.update(Map::of).get()).hasMessageContaining("NOAUTH");
+
+        zk.admin.setACL(CHANGES, ZooDefs.Ids.OPEN_ACL_UNSAFE, -1);
+
+        SOON.until(() -> node.copy.containsKey(ORDERS));
+        node.store.update(Map::of).get();
+        write(tool, ORDERS, LAYOUT.encode(entries("bob")));
+        announce(tool, "TOPIC:orders");
+        SOON.until(() -> node.copy.get(ORDERS).equals(entries("bob")));
+    }
+
+    @Test
+    void aDeniedNotificationMakesItReadEverythingOnceAndIsRemovedWhenOld() throws Exception {
+        Node node = new Node();
+        write(tool(), ORDERS, LAYOUT.encode(entries("alice")));
+        String denied = zk.admin.create(CHANGES + "/acl_changes_", null, NO_READ, CreateMode.PERSISTENT_SEQUENTIAL);
+        SOON.until(() -> node.copy.containsKey(ORDERS));
+
+        node.store.update(Map::of).get();
+
+        assertThat(node.valuesPassed).hasValue(1);
+        node.passedMs.addAndGet(Notifications.KEEP_MS);
+        SOON.until(() -> zk.admin.getChildren(CHANGES, false).stream().noneMatch(denied::endsWith));
+    }
+
+    @Test
+    void aListenerThatThrowsIsToldAgainOfAValueAndOfADeniedRead() throws Exception {
+        Node node = new Node();
+        CuratorFramework tool = tool();
+        node.throwsOnce.set(true);
+        write(tool, ORDERS, LAYOUT.encode(entries("alice")));
+        announce(tool, "TOPIC:orders");
+        SOON.until(() -> node.copy.containsKey(ORDERS));
+
+        node.throwsOnce.set(true);
+        zk.admin.setACL(LAYOUT.path(ORDERS), NO_READ, -1);
+        announce(tool, "TOPIC:orders");
+
+        SOON.until(() -> node.unreadable.contains(ORDERS));
+        assertThat(node.copy).containsEntry(ORDERS, entries("alice"));
+    }
+
+    @Test
+    void aChangeSurvivesAnExpiryBetweenItsReadAndItsWrite() throws Exception {
+        Node node = new Node();
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        var change = node.store.update(() -> Map.of(ORDERS, stored -> {
+            if (!read.isDone()) {
+                node.proxy.partition();
+                // The change must not time out on a slow machine.
+                node.passedMs.addAndGet(-Notifications.KEEP_MS);
+                read.complete(null);
+            }
+            return adding("alice").apply(stored);
+        }));
+        read.get(90, TimeUnit.SECONDS);
+
+        node.expireSession();
+        node.proxy.restore();
+
+        assertThat(change.get(90, TimeUnit.SECONDS)).isEmpty();
+        assertThat(new Node().copy).containsEntry(ORDERS, entries("alice"));
+    }
+
+    @Test
+    void keepsEveryAcknowledgedChangeOfManyWriters() throws Exception {
+        List<Node> nodes = List.of(new Node(), new Node(), new Node(), new Node(true));
+        var changes = IntStream.range(0, 20)
+                .mapToObj(i -> nodes.get(i % nodes.size()).add(ORDERS, "user" + i))
+                .toList();
+
+        changes.forEach(change -> assertThat(change.join()).isEmpty());
+        SOON.until(() -> nodes.stream().allMatch(node -> node.copy.get(ORDERS).size() == changes.size()));
+    }
+
+    @Test
+    void passesOnAValueOfNearlyOneMegabyte() throws Exception {
+        Node node = new Node(true);
+
+        assertThat(new Node().add(ORDERS, "x".repeat(1_044_000)).get()).isEmpty();
+
+        SOON.until(() -> node.copy.containsKey(ORDERS));
+        assertThat(new Node().copy).containsOnlyKeys(ORDERS);
+    }
+
+    @Test
+    void followsAnAnnouncedNameWithASlashAndIgnoresAnImpossibleOne() throws Exception {
+        Node node = new Node();
+        CuratorFramework tool = tool();
+        write(tool, topic("a"), new byte[0]);
+        write(tool, topic("a/b"), LAYOUT.encode(entries("alice")));
+
+        announce(tool, "TOPIC:a//");
+        announce(tool, "TOPIC:a/b");
+
+        SOON.until(() -> node.copy.equals(Map.of(topic("a/b"), entries("alice"))));
     }
 }

@@ -98,12 +98,17 @@ public final class EntityConfigs {
     /**
      * Reports each changed entity, such as {@code topics/orders}, in the order of the changes and on the session's thread. The existing
      * notifications are reported too, now and in each new session.
+     *
+     * @param onUnknownChange runs if a notification cannot be read, so that any entity may have changed
      */
-    public void watch(Consumer<String> onChange) {
+    public void watch(Consumer<String> onChange, Runnable onUnknownChange) {
         Notifications<String> changes =
                 new Notifications<>(session, List.of(ConfigChangeZnode.PARENT), ConfigChangeZnode::decode);
         changes.watch(changes::readNew, news -> {
             news.keys().forEach(onChange);
+            if (!news.isComplete()) {
+                onUnknownChange.run();
+            }
             session.handle().ifPresent(changes::removeOld);
         });
     }

@@ -7,9 +7,13 @@ import io.regent.zk.client.ShiftedSession;
 import io.regent.zk.client.ZkFixture;
 import io.regent.zk.store.Notifications;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +32,8 @@ class ConfigNotificationsTest {
     @BeforeEach
     void start() throws Exception {
         zk = new ZkFixture().withRoots();
-        new EntityConfigs(new ShiftedSession(zk.session("node"), passedMs)).watch(reported::add);
+        new EntityConfigs(new ShiftedSession(zk.session("node"), passedMs))
+                .watch(reported::add, () -> reported.add("any"));
     }
 
     @AfterEach
@@ -52,5 +57,16 @@ class ConfigNotificationsTest {
         await().atMost(PATIENCE).until(() -> !zk.exists(FIRST));
         assertThat(zk.exists(SECOND)).isTrue();
         assertThat(zk.exists(THIRD)).isTrue();
+    }
+
+    @Test
+    void aDeniedNotificationCountsAsAnyChangeAndDoesNotHideLaterOnes() throws Exception {
+        ACL noRead = new ACL(ZooDefs.Perms.WRITE, ZooDefs.Ids.ANYONE_ID_UNSAFE);
+        zk.admin.create(FIRST, null, Collections.singletonList(noRead), CreateMode.PERSISTENT);
+
+        change(SECOND, "topics/two");
+        change(THIRD, "topics/three");
+
+        assertThat(reported).containsExactlyInAnyOrder("any", "topics/two", "topics/three");
     }
 }

@@ -1,0 +1,28 @@
+package io.regent.broker.security.acl;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.regent.broker.StartupException;
+import io.regent.zk.client.ZkFixture;
+import io.regent.zk.store.SharedStore;
+import java.util.Collections;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.data.ACL;
+import org.junit.jupiter.api.Test;
+
+class StoredAclAuthorizerTest {
+    @Test
+    void aDeniedParentFailsTheStartWithItsPath() throws Exception {
+        try (ZkFixture zk = new ZkFixture()) {
+            ACL noRead = new ACL(ZooDefs.Perms.WRITE, ZooDefs.Ids.ANYONE_ID_UNSAFE);
+            zk.admin.create("/kafka-acl-changes", null, Collections.singletonList(noRead), CreateMode.PERSISTENT);
+            var authorizer =
+                    new StoredAclAuthorizer(new SharedStore<>("ACLs", new AclLayout(), zk.session("acls"), () -> {}));
+
+            assertThatThrownBy(() -> authorizer.start(null))
+                    .isInstanceOf(StartupException.class)
+                    .hasMessageContainingAll("cannot load the ACLs", "NOAUTH at /kafka-acl-changes");
+        }
+    }
+}

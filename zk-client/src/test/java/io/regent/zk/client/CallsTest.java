@@ -1,0 +1,17 @@
+package io.regent.zk.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class CallsTest {
+    @Test
+    void aPipelineFailsIfALaterCallThrows() {
+        var results =
+                Calls.pipeline(List.of("1", "x"), 1, text -> CompletableFuture.completedFuture(Integer.valueOf(text)));
+
+        assertThat(results).isCompletedExceptionally();
+    }
+}

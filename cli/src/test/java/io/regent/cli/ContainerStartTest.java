@@ -3,13 +3,11 @@ package io.regent.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.testing.Tables;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,49 +20,9 @@ class ContainerStartTest {
     private Path directory;
 
     @Test
-    void withoutVariablesTheFileSaysAll() throws Exception {
-        assertThat(start(Map.of())).isEqualTo(BROKER);
-    }
-
-    @Test
-    void variablesAreKeysOfTheBroker() throws Exception {
-        assertThat(overrides(Map.of(
-                        "KAFKA_LOG_RETENTION_MS", "1000",
-                        "KAFKA_BROKER_RACK", "row 1, *",
-                        "KAFKA_ONE__WORD___HYPHEN", "$HOME")))
-                .containsExactlyInAnyOrder("log.retention.ms=1000", "broker.rack=row 1, *", "one_word-hyphen=$HOME");
-    }
-
-    @Test
-    void optionsOfTheJvmAndOfLog4jAreNoKeys() throws Exception {
-        assertThat(overrides(Map.of(
-                        "KAFKA_HEAP_OPTS", "-Xmx1g", "KAFKA_JMX_PORT", "9999", "KAFKA_LOG4J_LOGGERS", "kafka=INFO")))
-                .isEmpty();
-    }
-
-    @Test
-    void theBrokerListensOnThePortsThatItAdvertises() throws Exception {
-        String advertised = "INSIDE://broker1:9092,OUTSIDE://[2001:db8::1]:19092";
-        assertThat(overrides(Map.of("KAFKA_ADVERTISED_LISTENERS", advertised)))
-                .containsExactlyInAnyOrder(
-                        "advertised.listeners=" + advertised, "listeners=INSIDE://:9092,OUTSIDE://:19092");
-        assertThat(overrides(Map.of("KAFKA_ADVERTISED_LISTENERS", advertised, "KAFKA_LISTENERS", "INSIDE://:1")))
-                .contains("listeners=INSIDE://:1");
-    }
-
-    @Test
-    void everyPromisedVariableHasItsEffect() {
-        assertThat(Tables.lines(getClass(), "container-variables.txt")).allSatisfy(line -> {
-            List<List<String>> columns = Stream.of(line.split(" \\| ", -1))
-                    .map(column -> column.equals("-") ? List.<String>of() : List.of(column.split(" ", -1)))
-                    .toList();
-            String[] variable = columns.get(0).get(0).split("=", 2);
-
-            assertThat(overrides(Map.of(variable[0], variable[1]))).containsExactlyInAnyOrderElementsOf(columns.get(1));
-            assertThat(Files.readAllLines(directory.resolve("regent.env")))
-                    .map(String::strip)
-                    .containsAll(columns.get(2));
-        });
+    void noValueOfAVariableAppearsInTheArguments() throws Exception {
+        assertThat(start(Map.of("KAFKA_BROKER_ID", "1", "KAFKA_PLUGIN_TOKEN", "s3cret")))
+                .isEqualTo(BROKER);
     }
 
     @Test
@@ -96,17 +54,10 @@ class ContainerStartTest {
                         "kafka-server-start.sh",
                         "my.properties"))
                 .containsExactly("broker", "my.properties");
-    }
-
-    private List<String> overrides(Map<String, String> environment) throws Exception {
-        List<String> arguments = start(environment);
-        assertThat(arguments).startsWith(BROKER.toArray(String[]::new));
-        List<String> overrides = new ArrayList<>();
-        for (int i = BROKER.size(); i < arguments.size(); i += 2) {
-            assertThat(arguments.get(i)).isEqualTo("--override");
-            overrides.add(arguments.get(i + 1));
-        }
-        return overrides;
+        assertThat(directory.resolve("regent.env"))
+                .as("the broker takes no keys from variables")
+                .content()
+                .doesNotContain("REGENT_CONTAINER_ROOT");
     }
 
     private List<String> start(Map<String, String> environment, String... arguments) throws Exception {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** The variables and files of {@code bitnami/kafka} that are not keys of the broker. */
 final class Bitnami {
 
-    /** A regular expression for the keys that the start script makes of this image's users and passwords. */
+    /** A regular expression for the keys of this image's users and passwords. */
     static final String LOGIN_KEYS =
             "(client|broker|inter\\.broker|zookeeper)\\.(user|password)s?|(certificate|zookeeper\\.tls\\.\\w+)\\.password";
 
@@ -33,9 +33,16 @@ final class Bitnami {
 
     private Bitnami() {}
 
-    /** Whether the variables or volumes were written for this image. To be called before {@link #translate}. */
+    /** Whether there is anything to {@link #translate}. */
+    static boolean isUsed(Draft draft) {
+        return isMeant(draft) || !draft.variablesLike("KAFKA_CFG_.*").isEmpty();
+    }
+
+    /** Whether the container was set up for this image. A stray {@code KAFKA_CFG_} variable among plain ones does not show that. */
     static boolean isMeant(Draft draft) {
-        return !draft.variablesLike("KAFKA_CFG_.*|ALLOW_PLAINTEXT_LISTENER|KAFKA_ENABLE_KRAFT|BITNAMI_.*"
+        return (draft.variable("KAFKA_ZOOKEEPER_CONNECT").isEmpty()
+                        && !draft.variablesLike("KAFKA_CFG_.*").isEmpty())
+                || !draft.variablesLike("ALLOW_PLAINTEXT_LISTENER|KAFKA_ENABLE_KRAFT|BITNAMI_.*"
                                 + "|KAFKA_(CLIENT_USERS|INTER_BROKER_USER|CERTIFICATE_PASSWORD|ZOOKEEPER_PROTOCOL)")
                         .isEmpty()
                 || draft.files().mounts().stream()
@@ -45,16 +52,8 @@ final class Bitnami {
     /** @return the SCRAM users that ZooKeeper must hold, with their passwords */
     static Map<String, String> translate(Draft draft) {
         ALIASES.forEach(draft::rename);
-        for (String variable : draft.variablesLike("KAFKA_CFG_.*")) {
-            String plain = variable.replace("KAFKA_CFG_", "KAFKA_");
-            if (!draft.variables()
-                    .getOrDefault(plain, draft.variables().get(variable))
-                    .equals(draft.variables().get(variable))) {
-                draft.noEffect(List.of(variable), plain + " overrides it");
-            }
-        }
         List<String> ofClients = draft.variablesLike(OF_CLIENT_FILES);
-        ofClients.forEach(variable -> draft.overrides().remove(Draft.keyOf(variable.replace("_CFG_", "_"))));
+        ofClients.forEach(variable -> draft.overrides().remove(Variables.keyOf(variable)));
         draft.noEffect(ofClients, "the image has no producer.properties or consumer.properties");
 
         chooseInterBrokerListener(draft);
@@ -67,7 +66,7 @@ final class Bitnami {
                 .toList();
         unused.forEach(draft.overrides()::remove);
         draft.noEffect(
-                unused.stream().map(Draft::variableOf).toList(),
+                unused.stream().map(Variables::nameOf).toList(),
                 "no connection uses that protocol, or its stores and logins are configured by the broker's keys or a JAAS file");
         return users;
     }

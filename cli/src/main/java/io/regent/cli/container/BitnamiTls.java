@@ -47,7 +47,7 @@ final class BitnamiTls {
                 "ssl.client.auth", Bitnami.oneOf(draft, "KAFKA_TLS_CLIENT_AUTH", "required", "requested", "none"));
         for (Draft.Listener listener : listeners) {
             draft.rename(
-                    Draft.keyOf("KAFKA_TLS_" + listener.name() + "_CLIENT_AUTH"),
+                    Variables.keyOf("KAFKA_TLS_" + listener.name() + "_CLIENT_AUTH"),
                     listener.prefix() + "ssl.client.auth");
         }
         draft.get("inter.broker.listener.name")

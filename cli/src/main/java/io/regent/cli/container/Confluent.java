@@ -19,7 +19,7 @@ final class Confluent {
                             store + ".location", secrets.resolve(name).toString()));
         }
         for (String owner : List.of("ssl.keystore", "ssl.truststore", "ssl.key")) {
-            String variable = Draft.variableOf(owner + ".credentials");
+            String variable = Variables.nameOf(owner + ".credentials");
             secret(draft, owner + ".credentials", owner + ".password")
                     .ifPresent(name -> draft.setDefault(
                             owner + ".password", ContainerFiles.read(variable, secrets.resolve(name))));
@@ -37,7 +37,7 @@ final class Confluent {
 
     /** The name of a file among the secrets, if the broker needs it for {@code target}. */
     private static Optional<String> secret(Draft draft, String key, String target) {
-        String variable = Draft.variableOf(key);
+        String variable = Variables.nameOf(key);
         Optional<String> name = draft.take(variable);
         if (name.isPresent() && draft.listenersWith("SSL").isEmpty()) {
             draft.noEffect(List.of(variable), "no listener uses SSL");

@@ -42,7 +42,7 @@ public final class Container {
     /**
      * Returns when the broker handles requests. After a failure the process is to end.
      *
-     * @param overrides the keys that the start script has made of the variables
+     * @param overrides the keys of the command line, which override those of the variables
      * @param halt ends the process at once, for the given reason
      * @throws CommandFailure naming the variable or file that is wrong
      */

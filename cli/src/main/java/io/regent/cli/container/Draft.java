@@ -92,16 +92,7 @@ final class Draft {
 
     /** The value of a {@code KAFKA_} variable that is no key of the broker, and which the broker therefore does not get. */
     Optional<String> take(String variable) {
-        return Optional.ofNullable(overrides.remove(keyOf(variable))).filter(value -> !value.isEmpty());
-    }
-
-    /** The key that the start script makes of a variable. */
-    static String keyOf(String variable) {
-        return variable.substring("KAFKA_".length()).toLowerCase(Locale.ROOT).replace('_', '.');
-    }
-
-    static String variableOf(String key) {
-        return "KAFKA_" + key.toUpperCase(Locale.ROOT).replace('.', '_');
+        return Optional.ofNullable(overrides.remove(Variables.keyOf(variable))).filter(value -> !value.isEmpty());
     }
 
     Map<String, String> variables() {

@@ -26,7 +26,8 @@ final class FirstTopics {
 
     /** @throws CommandFailure naming the entry that is wrong */
     static List<CreatableTopic> of(Draft draft) {
-        // The start script drops the line break that is a common separator, so this is read from the variable itself.
+        // The value of a key loses its final line break, which is a common separator. So the separator is read from the
+        // variable itself.
         String separator = draft.variable(VARIABLE + "_SEPARATOR").orElse(",");
         var unused = draft.take(VARIABLE + "_SEPARATOR");
         // Compose passes on the shell's way to write a line break as it stands.

@@ -34,7 +34,7 @@ final class KRaft {
         List<String> unused = new ArrayList<>(draft.variablesLike(VARIABLES));
         unused.stream()
                 .filter(name -> name.startsWith("KAFKA_"))
-                .map(Draft::keyOf)
+                .map(Variables::keyOf)
                 .forEach(draft.overrides()::remove);
         if (isEnabled) {
             unused.add("KAFKA_ENABLE_KRAFT");

@@ -47,14 +47,8 @@ record Setup(
     private static final Map<String, String> IMAGE_KEYS =
             Map.of(Draft.LISTENERS, "PLAINTEXT://:9092", "log.dirs", "/data/log");
 
-    /** Kafka's sample file sets these to 1, and Bitnami's and wurstmeister's images start from that file. */
-    private static final List<String> INTERNAL_REPLICAS = List.of(
-            "offsets.topic.replication.factor",
-            "transaction.state.log.replication.factor",
-            "transaction.state.log.min.isr");
-
     /**
-     * @param overrides the keys that the start script has made of the variables
+     * @param overrides the keys of the command line, which override those of the variables
      * @throws CommandFailure naming the variable or file that is wrong
      */
     static Setup of(Path file, Map<String, String> overrides, Map<String, String> variables, ContainerFiles files) {
@@ -64,24 +58,30 @@ record Setup(
             IMAGE_KEYS.forEach(ofFile::remove);
         }
         Draft draft = new Draft(ofFile, overrides, variables, files);
-        Spelling.repair(draft);
-        boolean isBitnami = Bitnami.isMeant(draft);
-        boolean isWurstmeister = Wurstmeister.isMeant(draft);
+        Variables.read(draft);
+        // These two images start from Kafka's sample file, which gives the internal topics one replica.
+        boolean expectsSampleFile = !hasMountedFile && (Bitnami.isMeant(draft) || Wurstmeister.isMeant(draft));
         KRaft.refuse(draft);
         Confluent.translate(draft);
         Wurstmeister.translate(draft);
-        Map<String, String> scramUsers = isBitnami ? Bitnami.translate(draft) : Map.of();
+        Map<String, String> scramUsers = Bitnami.isUsed(draft) ? Bitnami.translate(draft) : Map.of();
 
         Volumes volumes = new Volumes(draft);
         List<Path> logDirs = volumes.choose(hasMountedFile);
         Optional<OwnZooKeeper.Place> zooKeeper = logDirs.stream().findFirst().flatMap(dir -> ownZooKeeper(draft, dir));
-        if (zooKeeper.isPresent() || (!hasMountedFile && (isBitnami || isWurstmeister))) {
-            allowOneBroker(draft);
+        List<CreatableTopic> topics = FirstTopics.of(draft);
+        boolean isAlone =
+                zooKeeper.isPresent() && draft.variable(ZOOKEEPER_PORT).isEmpty();
+        boolean mayBeAlone =
+                (zooKeeper.isPresent() || expectsSampleFile) && !InternalTopics.isReplicationWanted(draft, topics);
+        if (isAlone || mayBeAlone) {
+            InternalTopics.defaultToOneReplica(draft);
+        } else {
+            InternalTopics.explainKafkasDefault(draft);
         }
         Optional<Path> jaasFile = Bitnami.jaasFile(draft);
         volumes.warnOfUnused(
                 logDirs, Stream.concat(Stream.of(file), jaasFile.stream()).toList());
-        List<CreatableTopic> topics = FirstTopics.of(draft);
         Map<String, String> logLevels = LogLevels.of(draft);
         return new Setup(
                 Map.copyOf(draft.overrides()),
@@ -137,17 +137,6 @@ record Setup(
         InetSocketAddress address = port.map(InetSocketAddress::new)
                 .orElseGet(() -> new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         return Optional.of(new OwnZooKeeper.Place(address, data, !isNamed));
-    }
-
-    private static void allowOneBroker(Draft draft) {
-        List<String> unset =
-                INTERNAL_REPLICAS.stream().filter(key -> !draft.has(key)).toList();
-        unset.forEach(key -> draft.setDefault(key, "1"));
-        if (!unset.isEmpty()) {
-            draft.note("The default of " + String.join(", ", unset)
-                    + " is 1 here, which suits a single broker; with more brokers set "
-                    + unset.stream().map(Draft::variableOf).collect(Collectors.joining(", ")));
-        }
     }
 
     static int port(String variable, String text) {

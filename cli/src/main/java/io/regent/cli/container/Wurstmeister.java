@@ -3,35 +3,29 @@ package io.regent.cli.container;
 import io.regent.cli.common.CommandFailure;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The variables of {@code wurstmeister/kafka} that are not keys of the broker; some were keys until Kafka 3.0. */
 final class Wurstmeister {
 
     private static final String PLAINTEXT = "PLAINTEXT";
 
-    /** Many files for this image have only listeners and no id: those of its manual, or one that no other broker could reach. */
-    private static final Pattern USUAL_LISTENERS =
-            Pattern.compile("(.*,)?INSIDE://.*|PLAINTEXT://(localhost|127\\.0\\.0\\.1):\\d+");
-
     private Wurstmeister() {}
 
-    /** Whether the variables or volumes were written for this image. To be called before {@link #translate}. */
+    /**
+     * Whether the container relies on something that only this image offers. Listeners and ports do not show that, since
+     * clusters of any image have them. To be called before {@link #translate}.
+     */
     static boolean isMeant(Draft draft) {
-        return Stream.of("advertised.host.name", "advertised.port", "port", "create.topics")
-                        .anyMatch(draft.overrides()::containsKey)
-                || (!draft.has("broker.id")
-                        && draft.get(Draft.ADVERTISED_LISTENERS)
-                                .filter(USUAL_LISTENERS.asMatchPredicate())
-                                .isPresent())
+        return draft.has("create.topics")
+                || (!draft.has(Draft.ADVERTISED_LISTENERS)
+                        && (draft.has("advertised.host.name") || draft.has("advertised.port")))
                 || !draft.variablesLike("(HOSTNAME|PORT|RACK|BROKER_ID)_COMMAND")
                         .isEmpty()
                 || draft.files().mounts().stream()
                         .map(ContainerFiles.Mount::point)
-                        .anyMatch(point ->
-                                point.startsWith(draft.files().path("/kafka")) || point.endsWith("docker.sock"));
+                        .anyMatch(point -> point.endsWith("docker.sock")
+                                || (point.startsWith(draft.files().path("/kafka")) && !draft.has("log.dirs")));
     }
 
     static void translate(Draft draft) {

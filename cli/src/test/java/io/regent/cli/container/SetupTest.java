@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.cli.Main;
 import io.regent.cli.common.CommandFailure;
+import io.regent.testing.Tables;
 import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -35,6 +38,9 @@ class SetupTest {
     private static final Path CONTAINER = Path.of("..", "dist", "container");
     private static final String ZOOKEEPER = "KAFKA_ZOOKEEPER_CONNECT=zk:2181";
     private static final String OFFSETS_REPLICAS = "offsets.topic.replication.factor";
+    private static final String INSIDE_AND_OUTSIDE = "KAFKA_ADVERTISED_LISTENERS=INSIDE://h:1,OUTSIDE://h:2"
+            + ";KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT"
+            + ";KAFKA_INTER_BROKER_LISTENER_NAME=INSIDE";
 
     @TempDir
     private Path root;
@@ -88,6 +94,114 @@ class SetupTest {
 
         assertThat(setup.zooKeeper()).isEmpty();
         assertThat(setup.overrides()).containsOnlyKeys("zookeeper.connect", "log.dirs");
+    }
+
+    @ParameterizedTest
+    @MethodSource
+    void everyPromisedVariableHasItsEffect(String line) throws Exception {
+        write("etc/kafka/secrets/word", "s3cret\n");
+        for (String store :
+                List.of("kafka.keystore.jks", "kafka.keystore.pem", "kafka.keystore.key", "zookeeper.truststore.pem")) {
+            write("bitnami/kafka/config/certs/" + store, store);
+        }
+        List<List<String>> columns = Stream.of(
+                        line.replace("$ROOT", root.toString()).split(" \\| ", -1))
+                .map(column ->
+                        column.equals("-") ? List.<String>of() : List.of(column.split(" (?=[\\w.-]+=(?!\"))", -1)))
+                .toList();
+        Stream<String> zooKeeper = line.contains("ZOOKEEPER_CONNECT=") ? Stream.of() : Stream.of(ZOOKEEPER);
+        Map<String, String> promised = pairs(columns.get(1).stream());
+
+        Map<String, String> effects =
+                effects(setup(Stream.concat(zooKeeper, columns.get(0).stream()).toArray(String[]::new)));
+
+        Stream.of("zookeeper.connect", "log.dirs")
+                .filter(key -> !promised.containsKey(key))
+                .forEach(effects::remove);
+        assertThat(effects).isEqualTo(promised);
+        assertThat(environment.entrySet())
+                .map(entry -> entry.toString().strip())
+                .containsAll(columns.get(2));
+    }
+
+    static List<String> everyPromisedVariableHasItsEffect() {
+        return Tables.lines(Main.class, "container-variables.txt");
+    }
+
+    /** The overridden keys, and the other effects in the notation of the table. */
+    private static Map<String, String> effects(Setup setup) {
+        Map<String, String> effects = new HashMap<>(setup.overrides());
+        if (InternalTopics.KEYS.stream().allMatch(key -> "1".equals(effects.get(key)))) {
+            InternalTopics.KEYS.forEach(effects::remove);
+            effects.put("INTERNAL", "1");
+        }
+        setup.topics()
+                .forEach(topic ->
+                        effects.put("TOPIC." + topic.name(), topic.numPartitions() + ":" + topic.replicationFactor()));
+        setup.logLevels().forEach((logger, level) -> effects.put("LOGGER." + logger, level));
+        setup.scramUsers().forEach((user, password) -> effects.put("SCRAM." + user, password));
+        setup.zooKeeper()
+                .ifPresent(place -> effects.put(
+                        "ZOOKEEPER", Integer.toString(place.address().getPort())));
+        return effects;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                INSIDE_AND_OUTSIDE,
+                INSIDE_AND_OUTSIDE + ";KAFKA_DEFAULT_REPLICATION_FACTOR=3",
+                INSIDE_AND_OUTSIDE + ";KAFKA_ADVERTISED_HOST_NAME=h;KAFKA_ADVERTISED_PORT=1",
+                "KAFKA_PORT=9092",
+                "KAFKA_CFG_NUM_PARTITIONS=2",
+                "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092",
+                "KAFKA_ADVERTISED_HOST_NAME=h;KAFKA_DEFAULT_REPLICATION_FACTOR=2",
+                "KAFKA_CREATE_TOPICS=a:1:1,b:1:3",
+                "ALLOW_PLAINTEXT_LISTENER=yes;KAFKA_CFG_DEFAULT_REPLICATION_FACTOR=3",
+                "ALLOW_PLAINTEXT_LISTENER=yes;KAFKA_MIN_INSYNC_REPLICAS=2",
+                "ALLOW_PLAINTEXT_LISTENER=yes;KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=3",
+                "ALLOW_PLAINTEXT_LISTENER=yes;KAFKA_TRANSACTION_STATE_LOG_MIN_ISR=2",
+                "REGENT_ZOOKEEPER_PORT=2181;KAFKA_DEFAULT_REPLICATION_FACTOR=3"
+            })
+    void theInternalTopicsOfAClusterKeepThreeReplicas(String variables) throws Exception {
+        Setup setup = setup((ZOOKEEPER + ";" + variables).split(";", -1));
+
+        assertThat(internalReplicasAndMinIsr(setup)).containsExactly("3", "3", "2");
+        assertThat(setup.notes()).anyMatch(note -> note.contains("with fewer brokers set KAFKA_"));
+    }
+
+    @Test
+    void wurstmeistersVolumeLowersTheReplicasUnlessLogDirsIsSet() throws Exception {
+        mount("/kafka");
+
+        assertThat(internalReplicasAndMinIsr(setup(ZOOKEEPER))).containsExactly("1", "1", "1");
+        assertThat(internalReplicasAndMinIsr(setup(ZOOKEEPER, "KAFKA_LOG_DIRS=" + path("kafka/log"))))
+                .containsExactly("3", "3", "2");
+    }
+
+    @Test
+    void aBrokerThatNoOtherCanJoinAlwaysDefaultsToOneReplica() throws Exception {
+        assertThat(setup("KAFKA_DEFAULT_REPLICATION_FACTOR=3").overrides()).containsEntry(OFFSETS_REPLICAS, "1");
+    }
+
+    /** The values in the configuration with which the broker would start. */
+    private List<String> internalReplicasAndMinIsr(Setup setup) {
+        BrokerConfig config = BrokerConfig.load(Path.of(arguments.get(1)), setup.overrides());
+        return InternalTopics.KEYS.stream()
+                .map(key -> config.get(key).toString())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SASL_HOST_SCRAM_SHA_256", "SASL__HOST_SCRAM___SHA___256", "SASL_HOST_SCRAM-SHA-256"})
+    void aValueIsReadFromAFileUnderEverySpellingOfItsKey(String name) throws Exception {
+        Setup setup = setup(
+                ZOOKEEPER,
+                "KAFKA_LISTENERS=SASL_HOST://:2",
+                "KAFKA_LISTENER_NAME_" + name + "_SASL_JAAS_CONFIG_FILE=" + write("entry", "Module required;\n"));
+
+        assertThat(setup.overrides())
+                .containsEntry("listener.name.sasl_host.scram-sha-256.sasl.jaas.config", "Module required;");
     }
 
     @Test
@@ -232,9 +346,6 @@ class SetupTest {
             BROKER_ID_COMMAND=echo 7;KAFKA_BROKER_ID=1                     | broker.id            | 1
             RACK_COMMAND=echo r1;BROKER_ID_COMMAND=                        | broker.rack          | r1
             CUSTOM_INIT_SCRIPT=export KAFKA_BROKER_RACK=r2                 | broker.rack          | r2
-            KAFKA_ADVERTISED_LISTENERS=INSIDE://:1,OUTSIDE://h:2           | offsets.topic.replication.factor | 1
-            KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:1             | offsets.topic.replication.factor | 1
-            KAFKA_CREATE_TOPICS=a:1:1                                      | offsets.topic.replication.factor | 1
             """)
     void wurstmeistersVariablesAreKeys(String variables, String key, String value) throws Exception {
         Setup setup = setup((ZOOKEEPER + ";" + variables).split(";", -1));
@@ -496,8 +607,8 @@ class SetupTest {
                 List.of(Files.readString(root.resolve("path/regent.arguments")).split("\0"));
         environment = pairs(
                 Stream.of(Files.readString(root.resolve("path/regent.env")).split("\0")));
-        Map<String, String> overrides = pairs(arguments.stream().skip(2).filter(word -> !word.equals("--override")));
-        return Setup.of(Path.of(arguments.get(1)), overrides, environment, ContainerFiles.under(root));
+        assertThat(arguments).hasSize(2);
+        return Setup.of(Path.of(arguments.get(1)), Map.of(), environment, ContainerFiles.under(root));
     }
 
     private static Map<String, String> pairs(Stream<String> assignments) {

@@ -60,6 +60,23 @@ class ContainerStartTest {
                 .doesNotContain("REGENT_CONTAINER_ROOT");
     }
 
+    @Test
+    void theImageHasTheVersionOfTheProject() throws Exception {
+        String version =
+                Files.readString(Path.of("../pom.xml")).replaceFirst("(?s).*?<version>(.*?)</version>.*", "$1");
+
+        assertThat(Files.readAllLines(SCRIPT.resolveSibling("Containerfile"))).contains("ARG VERSION=" + version);
+    }
+
+    @Test
+    void theGuideShowsTheTestedExampleForTestcontainers() throws Exception {
+        String example = Files.readString(Path.of("../dist/image-tests/src/test/java/example/RegentContainer.java"));
+
+        assertThat(Path.of("../docs/guide/container.md"))
+                .content(UTF_8)
+                .contains(example.substring(example.indexOf("class ")));
+    }
+
     private List<String> start(Map<String, String> environment, String... arguments) throws Exception {
         Path regent =
                 Files.writeString(directory.resolve("regent"), "#!/bin/sh\nenv > \"$0.env\"\nprintf '%s\\n' \"$@\"\n");

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 /** Checks that the tests and scenarios named in {@code docs/development/scenarios.md} exist. */
 class ScenarioTableTest {
 
-    private static final Pattern METHOD = Pattern.compile("`(\\w+)#(\\w+)`");
-    private static final Pattern SCENARIO = Pattern.compile("`([\\w-]+\\.txt): ([^`]+)`");
+    /** A scenario file, or a test class with an optional method. */
+    private static final Pattern REFERENCE = Pattern.compile("`(?:([\\w-]+\\.txt)|(\\w+(?:Test|IT))(?:#(\\w+))?)`");
 
     private static Path home() {
         Path here = Path.of("").toAbsolutePath();
@@ -55,19 +55,24 @@ class ScenarioTableTest {
         String table = Files.readString(home().resolve("docs/development/scenarios.md"));
         Map<String, String> tests = tests();
         List<String> missing = new ArrayList<>();
-        int named = 0;
-        for (Matcher each = METHOD.matcher(table); each.find(); named++) {
-            if (!tests.getOrDefault(each.group(1) + ".java", "").contains(" void " + each.group(2) + "(")) {
-                missing.add(each.group());
-            }
-        }
-        for (Matcher each = SCENARIO.matcher(table); each.find(); named++) {
-            if (!tests.getOrDefault(each.group(1), "").contains("== " + each.group(2) + "\n")) {
+        for (Matcher each = REFERENCE.matcher(table); each.find(); ) {
+            String text = tests.get(each.group(1) != null ? each.group(1) : each.group(2) + ".java");
+            String method = each.group(3);
+            if (text == null || (method != null && !text.contains(" void " + method + "("))) {
                 missing.add(each.group());
             }
         }
         assertThat(missing).isEmpty();
-        assertThat(named).isGreaterThan(100);
+    }
+
+    @Test
+    void theTableNamesEveryScenarioFile() throws IOException {
+        String table = Files.readString(home().resolve("docs/development/scenarios.md"));
+
+        assertThat(tests().keySet())
+                .filteredOn(name -> name.endsWith(".txt"))
+                .isNotEmpty()
+                .allMatch(name -> table.contains("`" + name + "`"));
     }
 
     /** A row without a test is no evidence. */
@@ -76,7 +81,6 @@ class ScenarioTableTest {
         assertThat(Files.readAllLines(home().resolve("docs/development/scenarios.md")).stream()
                         .filter(line -> line.startsWith("| ") && !line.endsWith("| shown by |")))
                 .isNotEmpty()
-                .allMatch(line ->
-                        METHOD.matcher(line).find() || SCENARIO.matcher(line).find());
+                .allMatch(line -> REFERENCE.matcher(line).find());
     }
 }

@@ -71,7 +71,12 @@ final class Rendering {
 
     private static String leaders(PartitionSet set, Announcements announcements) {
         List<String> names = new ArrayList<>();
-        set.forEach(p -> names.add(p + ":" + announcements.leaderInMetadata(p)));
+        set.forEach(p -> {
+            int leader = announcements.image().isBeingDeleted(p.topic())
+                    ? Announcements.LEADER_DURING_DELETE
+                    : announcements.image().state(p).leader();
+            names.add(p + ":" + leader);
+        });
         return joined(names);
     }
 

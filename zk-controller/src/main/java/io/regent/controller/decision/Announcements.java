@@ -47,13 +47,6 @@ public record Announcements(
         this(image, leaderAndIsr, newReplicas, stopReplicas, updateMetadata, new TreeSet<>());
     }
 
-    /** The leader that UpdateMetadata names for this partition. */
-    public int leaderInMetadata(PartitionId partition) {
-        return image.isBeingDeleted(partition.topic())
-                ? LEADER_DURING_DELETE
-                : image.state(partition).leader();
-    }
-
     /** The partition's state. */
     public PartitionState state(PartitionId partition) {
         return image.state(partition);

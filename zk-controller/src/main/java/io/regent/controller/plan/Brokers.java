@@ -76,10 +76,6 @@ final class Brokers {
         return isLive(broker) || states[broker] == State.FROZEN;
     }
 
-    boolean mustEmpty(int broker) {
-        return states[broker] == State.DRAINED || states[broker] == State.DEAD;
-    }
-
     /**
      * The brokers that may get replicas. Of equally good destinations the first is chosen, so those with the least other load come first.
      * Callers must not change the array.

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-import io.regent.cli.node.FreePorts;
+import io.regent.local.FreePorts;
 import io.regent.testing.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;

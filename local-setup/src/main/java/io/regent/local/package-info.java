@@ -3,6 +3,6 @@
  * tests.
  *
  * <p>Begin with {@code LocalSecurity}, which makes the files and the settings. {@code LocalAuthority} issues
- * certificates, and {@code LocalUsers} stores the users in ZooKeeper.
+ * certificates, and {@code LocalUsers} stores the users in ZooKeeper. {@code FreePorts} reserves the ports.
  */
 package io.regent.local;

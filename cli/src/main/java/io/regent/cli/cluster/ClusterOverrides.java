@@ -1,7 +1,7 @@
 package io.regent.cli.cluster;
 
 import io.regent.broker.RegentConfigs;
-import io.regent.cli.node.FreePorts;
+import io.regent.local.FreePorts;
 import io.regent.local.LocalSecurity;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.local.FreePorts;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,11 +2,11 @@ package io.regent.lab.bench;
 
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.FreePorts;
 import io.regent.cli.node.NodeLauncher;
 import io.regent.lab.bench.broker.BenchBroker;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.bench.broker.Sessions;
+import io.regent.local.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -2,7 +2,7 @@ package io.regent.lab.compare;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.regent.cli.common.TemporaryDirectory;
-import io.regent.cli.node.FreePorts;
+import io.regent.local.FreePorts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.regent.lab.traffic;
 
 import io.regent.broker.RegentConfigs;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.FreePorts;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.DrilledSystem;
 import io.regent.lab.drill.system.OwnCluster;
+import io.regent.local.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

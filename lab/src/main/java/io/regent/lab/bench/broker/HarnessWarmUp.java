@@ -2,7 +2,7 @@ package io.regent.lab.bench.broker;
 
 import com.google.common.primitives.Ints;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.FreePorts;
+import io.regent.local.FreePorts;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -3,7 +3,7 @@ package io.regent.lab.drill.system;
 import io.regent.cli.cluster.ClusterState;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.FreePorts;
+import io.regent.local.FreePorts;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,7 @@
 package io.regent.testkit.internal.brokers;
 
 import io.regent.broker.BrokerServer;
+import io.regent.local.FreePorts;
 import io.regent.local.LocalSecurity;
 import io.regent.local.LocalUsers;
 import io.regent.testkit.internal.ClusterPlan;
@@ -56,7 +57,7 @@ public final class EmbeddedCluster implements RunningCluster {
             task -> Thread.ofPlatform().name("regent-testkit").start(task);
 
     private final Path dir;
-    private final ReservedPorts ports = new ReservedPorts();
+    private final FreePorts ports = new FreePorts();
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private Optional<TestingServer> zooKeeper = Optional.empty();
     private String zookeeperConnect = "";
@@ -83,7 +84,7 @@ public final class EmbeddedCluster implements RunningCluster {
     private void startAll(ClusterPlan plan) {
         // The fixed ports come first, so that no random choice takes them.
         Optional<Integer> fixedZooKeeperPort = plan.zookeeperPort().stream()
-                .mapToObj(port -> ports.fixed(port, "ZooKeeper", "zookeeperPort(...)"))
+                .mapToObj(port -> reserveFixed(port, "ZooKeeper", "zookeeperPort(...)"))
                 .findAny();
         List<Integer> brokerPorts = IntStream.rangeClosed(1, plan.brokers())
                 .mapToObj(id -> reservePort(plan, id))
@@ -107,8 +108,16 @@ public final class EmbeddedCluster implements RunningCluster {
 
     private int reservePort(ClusterPlan plan, int id) {
         return plan.firstPort().isPresent()
-                ? ports.fixed(plan.firstPort().getAsInt() + id - 1, "broker " + id, "firstPort(...)")
+                ? reserveFixed(plan.firstPort().getAsInt() + id - 1, "broker " + id, "firstPort(...)")
                 : ports.next();
+    }
+
+    private int reserveFixed(int port, String server, String builderMethod) {
+        if (!ports.reserve(port)) {
+            throw new IllegalStateException(server + " cannot listen on 127.0.0.1:" + port
+                    + ": another program or cluster has that port. Choose another with " + builderMethod);
+        }
+        return port;
     }
 
     /** Returns when a client finds the leaders, whichever broker it asks. */

@@ -1,4 +1,4 @@
-package io.regent.cli.node;
+package io.regent.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,5 +32,19 @@ class FreePortsTest {
         assertThat(FreePorts.isFree(port)).isTrue();
         assertThatThrownBy(() -> new DatagramSocket(port, InetAddress.getLoopbackAddress()).close())
                 .isInstanceOf(BindException.class);
+    }
+
+    @Test
+    void aPortOnWhichNobodyListensIsNotGivenAgainUntilItsClusterEnds() {
+        try (FreePorts one = new FreePorts();
+                FreePorts other = new FreePorts()) {
+            int port = one.next();
+
+            assertThat(one.reserve(port)).isFalse();
+            assertThat(other.reserve(port)).isFalse();
+
+            one.close();
+            assertThat(other.reserve(port)).isTrue();
+        }
     }
 }

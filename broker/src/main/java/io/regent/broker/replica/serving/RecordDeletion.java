@@ -37,7 +37,11 @@ public record RecordDeletion(PartitionRegistry partitions, DelayedOperations ope
             }
         });
         targets.keySet().forEach(operations::checkAndCompleteAll);
-        DelayedDeleteRecords delayed = new DelayedDeleteRecords(timeoutMs, partitions, targets, results);
+        DelayedDeleteRecords delayed = new DelayedDeleteRecords(
+                timeoutMs,
+                targets.keySet(),
+                id -> DelayedDeleteRecords.resultOf(partitions, id, targets.get(id)),
+                results);
         operations.deleteRecords().tryCompleteElseWatch(delayed);
         return delayed.result();
     }

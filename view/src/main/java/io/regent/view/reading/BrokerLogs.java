@@ -1,15 +1,15 @@
 package io.regent.view.reading;
 
-import com.google.common.collect.Table;
-import io.regent.broker.client.ReplicaSizes;
+import io.regent.controller.transport.LogDirsFormat;
+import io.regent.metadata.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
@@ -25,7 +25,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  */
 record BrokerLogs(Optional<Disks> disks, LeaderOffsets starts, LeaderOffsets ends) {
 
-    record Disks(List<Logs.Directory> directories, Table<String, Integer, Long> sizes) {}
+    record Disks(List<Logs.Directory> directories, Map<PartitionId, Long> sizes) {}
 
     /**
      * @param led the partitions that it leads
@@ -36,21 +36,19 @@ record BrokerLogs(Optional<Disks> disks, LeaderOffsets starts, LeaderOffsets end
         LeaderOffsets starts = LeaderOffsets.read(broker, led, ListOffsetsRequest.EARLIEST_TIMESTAMP);
         LeaderOffsets ends = LeaderOffsets.read(broker, led, ListOffsetsRequest.LATEST_TIMESTAMP);
         DescribeLogDirsResponseData described = broker.send(
-                        new DescribeLogDirsRequest.Builder(new DescribeLogDirsRequestData().setTopics(null)),
+                        new DescribeLogDirsRequest.Builder(LogDirsFormat.request(Optional.empty())),
                         DescribeLogDirsResponse.class)
                 .data();
-        // Before Kafka 3.2, a refusal is a response without directories.
-        boolean refused = described.errorCode() != Errors.NONE.code()
-                || (storesReplicas && described.results().isEmpty());
+        Errors error = storesReplicas ? LogDirsFormat.errorOf(described) : Errors.forCode(described.errorCode());
         return new BrokerLogs(
-                refused
+                error != Errors.NONE
                         ? Optional.empty()
                         : Optional.of(new Disks(
                                 described.results().stream()
                                         .map(BrokerLogs::directory)
                                         .sorted(Comparator.comparing(Logs.Directory::path))
                                         .toList(),
-                                ReplicaSizes.of(described))),
+                                LogDirsFormat.sizes(described))),
                 starts,
                 ends);
     }
@@ -81,7 +79,9 @@ record BrokerLogs(Optional<Disks> disks, LeaderOffsets starts, LeaderOffsets end
 
     /** Empty if the broker does not report that replica: it is offline, or not created yet. */
     OptionalLong size(TopicPartition partition) {
-        return disks.map(found -> Known.of(found.sizes(), partition)).orElse(OptionalLong.empty());
+        return disks.map(found -> found.sizes().get(new PartitionId(partition.topic(), partition.partition())))
+                .map(OptionalLong::of)
+                .orElse(OptionalLong.empty());
     }
 
     Logs.OfPartition asLeader(TopicPartition partition) {

@@ -4,18 +4,13 @@ import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.PartitionId;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
@@ -44,7 +39,7 @@ public final class DiskQueries {
 
     /** @param partitions the partitions whose sizes are wanted; empty for all */
     public CompletableFuture<BrokerDisks> query(int brokerId, Endpoint at, Optional<List<PartitionId>> partitions) {
-        return CompletableFuture.completedFuture(request(partitions))
+        return CompletableFuture.completedFuture(LogDirsFormat.request(partitions))
                 .thenComposeAsync(request -> link(brokerId, at).query(request), loop);
     }
 
@@ -63,42 +58,13 @@ public final class DiskQueries {
         return link;
     }
 
-    private static DescribeLogDirsRequestData request(Optional<List<PartitionId>> partitions) {
-        if (partitions.isEmpty()) {
-            return new DescribeLogDirsRequestData().setTopics(null);
-        }
-        Map<String, DescribableLogDirTopic> topics = new TreeMap<>();
-        for (PartitionId partition : partitions.get()) {
-            topics.computeIfAbsent(partition.topic(), name -> new DescribableLogDirTopic().setTopic(name))
-                    .partitions()
-                    .add(partition.partition());
-        }
-        return new DescribeLogDirsRequestData()
-                .setTopics(new DescribableLogDirTopicCollection(topics.values().iterator()));
-    }
-
-    /** Before Kafka 3.2 the response has no error code. A broker that denies the request then lists no directory. */
-    static Errors errorOf(DescribeLogDirsResponseData response) {
-        Errors error = Errors.forCode(response.errorCode());
-        return error == Errors.NONE && response.results().isEmpty() ? Errors.CLUSTER_AUTHORIZATION_FAILED : error;
-    }
-
     private static BrokerDisks disks(DescribeLogDirsResponseData response) {
-        errorOf(response).maybeThrow();
-        Map<PartitionId, Long> sizes = new HashMap<>();
-        List<BrokerDisks.Volume> volumes = new ArrayList<>();
-        for (DescribeLogDirsResult directory : response.results()) {
-            if (directory.errorCode() == Errors.NONE.code() && directory.totalBytes() > 0) {
-                volumes.add(new BrokerDisks.Volume(directory.totalBytes(), directory.usableBytes()));
-            }
-            directory
-                    .topics()
-                    .forEach(topic -> topic.partitions().stream()
-                            .filter(log -> !log.isFutureKey())
-                            .forEach(log -> sizes.put(
-                                    new PartitionId(topic.name(), log.partitionIndex()), log.partitionSize())));
-        }
-        return new BrokerDisks(sizes, volumes);
+        LogDirsFormat.errorOf(response).maybeThrow();
+        List<BrokerDisks.Volume> volumes = response.results().stream()
+                .filter(directory -> directory.errorCode() == Errors.NONE.code() && directory.totalBytes() > 0)
+                .map(directory -> new BrokerDisks.Volume(directory.totalBytes(), directory.usableBytes()))
+                .toList();
+        return new BrokerDisks(LogDirsFormat.sizes(response), volumes);
     }
 
     private final class Link implements BrokerConnection.Listener {

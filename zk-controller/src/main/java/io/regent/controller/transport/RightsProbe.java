@@ -83,7 +83,7 @@ public final class RightsProbe implements BrokerConnection.Listener {
         return connection
                 .send(Body.of(new DescribeLogDirsRequestData(), version))
                 .thenAccept(response -> {
-                    if (DiskQueries.errorOf(
+                    if (LogDirsFormat.errorOf(
                                     response.as(DescribeLogDirsResponse.class).data())
                             == Errors.CLUSTER_AUTHORIZATION_FAILED) {
                         denied.put(Right.DESCRIBE_CLUSTER, new TreeSet<>());

@@ -3,11 +3,12 @@ package io.regent.broker.cluster.insight;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.client.OutgoingSecurity;
-import io.regent.broker.client.ReplicaSizes;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
+import io.regent.controller.transport.LogDirsFormat;
+import io.regent.metadata.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +24,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
@@ -121,16 +121,14 @@ public final class RunningReassignments implements AutoCloseable {
 
     private Map<Replica, Long> sizes(ListPartitionReassignmentsResponseData running, MetadataSnapshot now) {
         Set<Integer> involved = new HashSet<>();
-        DescribeLogDirsRequestData wanted = new DescribeLogDirsRequestData();
-        wanted.setTopics(new DescribeLogDirsRequestData.DescribableLogDirTopicCollection());
+        List<PartitionId> moving = new ArrayList<>();
         for (OngoingTopicReassignment topic : running.topics()) {
-            DescribableLogDirTopic described = new DescribableLogDirTopic().setTopic(topic.name());
             for (OngoingPartitionReassignment partition : topic.partitions()) {
                 involved.addAll(partition.replicas());
-                described.partitions().add(partition.partitionIndex());
+                moving.add(new PartitionId(topic.name(), partition.partitionIndex()));
             }
-            wanted.topics().add(described);
         }
+        DescribeLogDirsRequestData wanted = LogDirsFormat.request(Optional.of(moving));
         Map<Replica, Long> sizes = new HashMap<>();
         for (int broker : involved) {
             Optional<Node> node = now.node(broker, listener);
@@ -149,11 +147,9 @@ public final class RunningReassignments implements AutoCloseable {
             LOG.debug("Cannot read the replica sizes of broker {}", broker, e);
             return;
         }
-        ReplicaSizes.of(response.data())
-                .cellSet()
-                .forEach(log -> sizes.put(
-                        new Replica(broker.id(), new TopicPartition(log.getRowKey(), log.getColumnKey())),
-                        log.getValue()));
+        LogDirsFormat.sizes(response.data())
+                .forEach((id, bytes) ->
+                        sizes.put(new Replica(broker.id(), new TopicPartition(id.topic(), id.partition())), bytes));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.regent.broker;
 
+import io.regent.common.Reasons;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A broker could not start. The message gives the reason in one line, for the user. */
@@ -18,7 +19,7 @@ public final class StartupException extends RuntimeException {
         if (cause instanceof StartupException startup) {
             return startup;
         }
-        String text = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        String text = Reasons.of(cause);
         return new StartupException(text.replace('\n', ' '), cause);
     }
 }

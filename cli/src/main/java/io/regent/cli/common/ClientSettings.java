@@ -1,17 +1,15 @@
 package io.regent.cli.common;
 
 import io.regent.broker.config.PropertiesFile;
+import io.regent.common.Reasons;
 import io.regent.zk.client.ZkSecurity;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -68,7 +66,7 @@ public final class ClientSettings {
             var unused = ZkSecurity.of(settings.resolved());
             return settings;
         } catch (KafkaException | IllegalArgumentException e) {
-            throw new CommandFailure("invalid settings in " + file + ": " + reason(e), e);
+            throw new CommandFailure("invalid settings in " + file + ": " + Reasons.withCauses(e), e);
         }
     }
 
@@ -87,18 +85,6 @@ public final class ClientSettings {
                                 + " must be one allowed login module, as in: MODULE required username=\"NAME\" password=\"PASSWORD\";");
             }
         }
-    }
-
-    /** The messages of an error and its causes. Kafka's outermost message seldom says what is wrong. */
-    public static String reason(Throwable error) {
-        return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
-                .filter(each ->
-                        each.getCause() == null || !each.getCause().toString().equals(each.getMessage()))
-                .map(each -> each instanceof NoSuchFileException
-                        ? "no such file"
-                        : Objects.requireNonNullElse(each.getMessage(), each.toString()))
-                .reduce((outer, inner) -> outer.contains(inner) ? outer : outer + ": " + inner)
-                .orElse("");
     }
 
     /** The settings for Kafka's clients. */

@@ -1,6 +1,7 @@
 package io.regent.cli.node;
 
 import io.regent.cli.common.ClientSettings;
+import io.regent.common.Reasons;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -78,7 +79,7 @@ final class SecureConnection implements BrokerConnection {
         try {
             return settings.newChannelBuilder();
         } catch (KafkaException e) {
-            throw new IOException(ClientSettings.reason(e), e);
+            throw new IOException(Reasons.withCauses(e), e);
         }
     }
 
@@ -117,7 +118,7 @@ final class SecureConnection implements BrokerConnection {
             case NOT_CONNECTED -> "the connection was refused";
             case AUTHENTICATION_FAILED ->
                 (ended.exception() instanceof SslAuthenticationException ? "" : "the login was refused: ")
-                        + ClientSettings.reason(ended.exception());
+                        + Reasons.withCauses(ended.exception());
             case AUTHENTICATE ->
                 "the broker closed the connection during the handshake; check that its listener uses " + protocol
                         + ", and see its log";

@@ -1,6 +1,7 @@
 package io.regent.cli.node;
 
 import io.regent.cli.common.CommandFailure;
+import io.regent.common.Reasons;
 import io.regent.zk.server.ZkServerSecurity;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -63,11 +64,12 @@ public final class ZooKeeperNode implements Runnable {
                 runAlone();
             }
         } catch (BindException e) {
-            throw new CommandFailure("cannot listen on " + addresses() + ": " + messageOf(e), e);
+            throw new CommandFailure("cannot listen on " + addresses() + ": " + Reasons.ofRootCause(e), e);
         } catch (DatadirException e) {
-            throw new CommandFailure("cannot use the data directory " + config.getDataDir() + ": " + messageOf(e), e);
+            throw new CommandFailure(
+                    "cannot use the data directory " + config.getDataDir() + ": " + Reasons.ofRootCause(e), e);
         } catch (IOException | AdminServerException e) {
-            throw new CommandFailure("ZooKeeper failed: " + messageOf(e), e);
+            throw new CommandFailure("ZooKeeper failed: " + Reasons.ofRootCause(e), e);
         }
     }
 
@@ -118,14 +120,6 @@ public final class ZooKeeperNode implements Runnable {
 
     private static String text(InetSocketAddress address) {
         return address.getHostString() + ":" + address.getPort();
-    }
-
-    static String messageOf(Throwable e) {
-        Throwable cause = e;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
     /** Exposes the state of the peer that {@link QuorumPeerMain} creates. */

@@ -1,10 +1,10 @@
 package io.regent.cli.operations;
 
 import com.google.common.base.Splitter;
-import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.node.BrokerProbe;
+import io.regent.common.Reasons;
 import io.regent.controller.fitness.Right;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
@@ -19,7 +19,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -141,7 +140,7 @@ public final class BrokerQueries {
         try {
             admin = Admin.create(config(addresses));
         } catch (KafkaException e) {
-            return failAll(Throwables.getRootCause(e).getMessage());
+            return failAll(Reasons.ofRootCause(e));
         }
         try {
             Map<Integer, KafkaFuture<T>> pending = new TreeMap<>();
@@ -177,7 +176,7 @@ public final class BrokerQueries {
         }
         return failure instanceof TimeoutException
                 ? "no response within " + TIMEOUT_MS / 1_000 + " s"
-                : Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+                : Reasons.of(failure);
     }
 
     private Map<String, Object> config(List<String> addresses) {

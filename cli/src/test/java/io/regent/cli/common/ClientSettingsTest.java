@@ -89,12 +89,6 @@ class ClientSettingsTest {
     }
 
     @Test
-    void aCauseThatItsErrorQuotesIsNotRepeated() {
-        assertThat(ClientSettings.reason(new IOException("refused: wrong password", new IOException("wrong password"))))
-                .isEqualTo("refused: wrong password");
-    }
-
-    @Test
     void theLoginToZooKeeperMayComeFromAConfigProvider(@TempDir Path secrets) throws IOException {
         Path file = Files.writeString(secrets.resolve("login"), "jaas=Module required username=a password=b;");
         ClientSettings settings = ClientSettings.of(Map.of(

@@ -5,6 +5,7 @@ import io.regent.broker.cluster.insight.BrokerAccess;
 import io.regent.broker.group.CoordinatorClient;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.protocol.RawRequest;
+import io.regent.common.Reasons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -13,7 +14,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -128,8 +128,7 @@ final class BrokerCalls {
                 problems.add(problem(each.broker(), question, "it has not responded in time"));
             } catch (ExecutionException e) {
                 Throwable cause = Throwables.getRootCause(e);
-                problems.add(problem(
-                        each.broker(), question, Objects.requireNonNullElse(cause.getMessage(), cause.toString())));
+                problems.add(problem(each.broker(), question, Reasons.of(cause)));
             }
         }
         return answers;

@@ -1,5 +1,6 @@
 package io.regent.broker.network.login;
 
+import io.regent.common.Reasons;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ final class FailureLog {
         Throwable cause = failure;
         for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {
             String message =
-                    printable(cause.getMessage() == null ? cause.getClass().getName() : cause.getMessage());
+                    printable(Reasons.of(cause));
             if (messages.stream().noneMatch(outer -> outer.contains(message))) {
                 messages.add(message);
             }

@@ -5,7 +5,7 @@ import io.regent.cli.common.CheckedOutput;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Home;
 import io.regent.cli.common.Mistakes;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -148,7 +148,7 @@ public final class Main {
     private static int failed(String command, Exception e, PrintWriter err) {
         if (isForTheUser(e)) {
             lines(command + ": " + Objects.requireNonNullElse(e.getMessage(), "no reason given"))
-                    .map(Terminal::printable)
+                    .map(Printable::of)
                     .forEach(err::println);
         } else {
             err.println(command + ": internal error: " + e);

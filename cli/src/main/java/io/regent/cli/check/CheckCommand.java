@@ -1,7 +1,7 @@
 package io.regent.cli.check;
 
 import io.regent.cli.common.BrokerArguments;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import io.regent.controller.fitness.Finding.Level;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -31,8 +31,7 @@ public final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter err = spec.commandLine().getErr();
-        Report report =
-                Check.run(arguments.file(), arguments.overrides(), line -> err.println(Terminal.printable(line)));
+        Report report = Check.run(arguments.file(), arguments.overrides(), line -> err.println(Printable.of(line)));
         spec.commandLine().getOut().println(json ? report.json() : report.text());
         return report.count(Level.ERROR) > 0 ? spec.exitCodeOnExecutionException() : spec.exitCodeOnSuccess();
     }

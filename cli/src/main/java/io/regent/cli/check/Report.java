@@ -2,7 +2,7 @@ package io.regent.cli.check;
 
 import com.google.common.collect.ImmutableMap;
 import io.regent.cli.common.JsonText;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import io.regent.controller.fitness.Finding;
 import io.regent.controller.fitness.Finding.Level;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public record Report(List<Finding> findings) {
     }
 
     String text() {
-        return lines(verdict()).stream().map(Terminal::printable).collect(Collectors.joining(System.lineSeparator()));
+        return lines(verdict()).stream().map(Printable::of).collect(Collectors.joining(System.lineSeparator()));
     }
 
     /** @param verdict the end of the last line */

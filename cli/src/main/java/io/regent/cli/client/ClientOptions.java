@@ -7,8 +7,8 @@ import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Shell;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.operations.Output;
+import io.regent.common.Printable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -51,7 +51,7 @@ public final class ClientOptions {
 
     /** Prints a line on standard error, where it cannot be mistaken for data. Any thread. */
     void warn(String line) {
-        spec.commandLine().getErr().println(spec.qualifiedName() + ": " + Terminal.printable(line));
+        spec.commandLine().getErr().println(spec.qualifiedName() + ": " + Printable.of(line));
     }
 
     /** @throws CommandFailure if these options name a cluster beside {@code --zookeeper} */

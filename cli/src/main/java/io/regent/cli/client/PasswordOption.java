@@ -3,7 +3,7 @@ package io.regent.cli.client;
 import io.regent.broker.config.PropertiesFile;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.InputFile;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +55,7 @@ final class PasswordOption {
             throw new CommandFailure(
                     "cannot hide a typed password while the output is redirected; use --password-file");
         }
-        char[] password = console.readPassword("Password for %s: ", Terminal.printable(user));
+        char[] password = console.readPassword("Password for %s: ", Printable.of(user));
         if (password == null || password.length == 0) {
             throw new CommandFailure("the password is empty");
         }

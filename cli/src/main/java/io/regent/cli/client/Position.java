@@ -2,8 +2,8 @@ package io.regent.cli.client;
 
 import com.google.common.collect.Maps;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.common.Units;
+import io.regent.common.Printable;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -98,7 +98,7 @@ sealed interface Position {
                 return word.startsWith("-") ? new BeforeEnd(number) : new Offset(number);
             }
             if (text.matches(".*\\d *M(?!\\p{Alpha}).*")) {
-                throw new TypeConversionException("'" + Terminal.printable(text)
+                throw new TypeConversionException("'" + Printable.of(text)
                         + "' may mean months or minutes; write days as 180d, and minutes as 6min");
             }
             try {
@@ -110,7 +110,7 @@ sealed interface Position {
                         new At(Instant.ofEpochMilli(Math.max(0, time(word).toEpochMilli())));
                 };
             } catch (DateTimeException | TypeConversionException e) {
-                throw new TypeConversionException("'" + Terminal.printable(text)
+                throw new TypeConversionException("'" + Printable.of(text)
                         + "' is not beginning, end, an offset such as 42, a distance from the end such as -10,"
                         + " a time such as 2026-03-01T14:30, or an age such as 2h");
             }

@@ -1,7 +1,7 @@
 package io.regent.cli.client;
 
 import com.google.common.base.Splitter;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +32,8 @@ record Selection(String topic, List<Integer> numbers) {
                     ? List.of()
                     : Splitter.on(',').trimResults().splitToList(parts.getLast());
             if (!Topic.isValid(parts.getFirst()) || !numbers.stream().allMatch(number -> number.matches("\\d{1,9}"))) {
-                throw new TypeConversionException("'" + Terminal.printable(text)
-                        + "' is not a topic, or a topic with partitions such as orders:0,2");
+                throw new TypeConversionException(
+                        "'" + Printable.of(text) + "' is not a topic, or a topic with partitions such as orders:0,2");
             }
             return new Selection(
                     parts.getFirst(), numbers.stream().map(Integer::valueOf).toList());

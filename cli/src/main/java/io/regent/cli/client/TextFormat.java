@@ -7,7 +7,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
 import com.google.common.primitives.Bytes;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.io.ByteArrayOutputStream;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
@@ -153,6 +153,6 @@ final class TextFormat {
                 text.append("\\x").append(HEX.toHexDigits(in.get()));
             }
         }
-        return Terminal.printable(text.toString()).getBytes(UTF_8);
+        return Printable.of(text.toString()).getBytes(UTF_8);
     }
 }

@@ -2,12 +2,12 @@ package io.regent.cli.cluster;
 
 import com.google.common.collect.ImmutableMap;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.common.TextTable;
 import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.NodeProcess;
 import io.regent.cli.node.ProcessState;
 import io.regent.cli.node.ZooKeeperView;
+import io.regent.common.Printable;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,8 +106,8 @@ record ClusterStatus(String bootstrap, List<Node> nodes, ActiveController contro
         }
         List<String> lines = new ArrayList<>(table.lines());
         problem.filter(reason -> hasLiveNode())
-                .ifPresent(reason -> lines.add(Terminal.printable(
-                        "The controller and the brokers' registrations are not known: " + reason + ".")));
+                .ifPresent(reason -> lines.add(
+                        Printable.of("The controller and the brokers' registrations are not known: " + reason + ".")));
         return lines;
     }
 

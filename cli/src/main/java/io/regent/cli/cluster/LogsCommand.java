@@ -3,7 +3,7 @@ package io.regent.cli.cluster;
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,6 +81,6 @@ final class LogsCommand implements Callable<Integer> {
 
     /** Also in a pipe, which usually ends on a terminal. Tabs stay, as they indent stack traces. */
     private static String printable(String line) {
-        return Splitter.on('\t').splitToStream(line).map(Terminal::printable).collect(Collectors.joining("\t"));
+        return Splitter.on('\t').splitToStream(line).map(Printable::of).collect(Collectors.joining("\t"));
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.cli.cluster;
 
+import io.regent.common.Printable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,7 +59,7 @@ final class SettingChanges {
         if (value == null) {
             return "its default";
         }
-        return isSecret(key) ? "[hidden]" : value.isEmpty() ? "\"\"" : value.replaceAll("\\p{Cntrl}", "?");
+        return isSecret(key) ? "[hidden]" : value.isEmpty() ? "\"\"" : Printable.of(value);
     }
 
     static boolean isSecret(String key) {

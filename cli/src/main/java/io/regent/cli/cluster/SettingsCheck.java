@@ -6,7 +6,7 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.ConfigWarnings;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Nearest;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -86,7 +86,7 @@ public final class SettingsCheck {
 
     private static Stream<String> warnings(Map<String, String> settings) {
         return ConfigWarnings.of(BrokerConfig.fromMap(settings)).stream()
-                .map(warning -> Terminal.printable("Warning: " + warning + hint(warning, settings.keySet())));
+                .map(warning -> Printable.of("Warning: " + warning + hint(warning, settings.keySet())));
     }
 
     private static String hint(String warning, Set<String> keys) {

@@ -2,9 +2,9 @@ package io.regent.cli.cluster;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Nearest;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.common.Units;
 import io.regent.cli.node.ClassArchive;
+import io.regent.common.Printable;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -227,7 +227,7 @@ final class UpCommand implements Runnable {
                 .forEach(id -> overridden.addAll(kept.of(id).keySet()));
         resets.stream()
                 .filter(key -> !overridden.contains(key))
-                .forEach(key -> err.println(Terminal.printable("Warning: --reset " + key
+                .forEach(key -> err.println(Printable.of("Warning: --reset " + key
                         + " has no effect, as there is no such override" + Nearest.hint(key, overridden))));
     }
 

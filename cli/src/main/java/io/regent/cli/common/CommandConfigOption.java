@@ -1,5 +1,6 @@
 package io.regent.cli.common;
 
+import io.regent.common.Printable;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,7 +35,7 @@ public final class CommandConfigOption {
     public Optional<ClientSettings> read() {
         if (file != null && settings == null) {
             settings = ClientSettings.read(
-                    file, warning -> command.commandLine().getErr().println("Warning: " + Terminal.printable(warning)));
+                    file, warning -> command.commandLine().getErr().println("Warning: " + Printable.of(warning)));
         }
         return Optional.ofNullable(settings);
     }

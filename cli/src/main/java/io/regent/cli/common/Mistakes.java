@@ -1,5 +1,6 @@
 package io.regent.cli.common;
 
+import io.regent.common.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ public final class Mistakes {
      * {@link CommandLine}, also one that parses a line of a file.
      */
     public static String describe(ParameterException refusal) {
-        return unknownWord(culprit(refusal)).orElseGet(() -> Terminal.printable(misuse(refusal)));
+        return unknownWord(culprit(refusal)).orElseGet(() -> Printable.of(misuse(refusal)));
     }
 
     /** The command with the first mistake. An unknown word comes first, since it changes the meaning of the words after it. */
@@ -43,7 +44,7 @@ public final class Mistakes {
     public static Optional<String> unknownWord(CommandLine command) {
         return command.getUnmatchedArguments().stream()
                 .findFirst()
-                .map(word -> Terminal.printable(new UnknownWord(command.getCommandSpec(), word).sentence()));
+                .map(word -> Printable.of(new UnknownWord(command.getCommandSpec(), word).sentence()));
     }
 
     /** The sentence for a word that names no subcommand of this command. */

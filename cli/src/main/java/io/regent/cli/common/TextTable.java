@@ -1,5 +1,6 @@
 package io.regent.cli.common;
 
+import io.regent.common.Printable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class TextTable {
     /** The lines, headings first, without trailing blanks. Control characters are escaped, and a column is as wide as its escaped cells. */
     public List<String> lines() {
         List<List<String>> shown = rows.stream()
-                .map(row -> row.stream().map(Terminal::printable).toList())
+                .map(row -> row.stream().map(Printable::of).toList())
                 .toList();
         int[] widths = IntStream.range(0, rows.getFirst().size())
                 .map(column -> shown.stream()

@@ -1,5 +1,6 @@
 package io.regent.cli.common;
 
+import io.regent.common.Printable;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
@@ -178,6 +179,6 @@ public final class Units {
     }
 
     private static TypeConversionException invalid(String text, String reason) {
-        return new TypeConversionException("'" + Terminal.printable(text) + "' " + reason);
+        return new TypeConversionException("'" + Printable.of(text) + "' " + reason);
     }
 }

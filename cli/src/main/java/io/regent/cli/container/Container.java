@@ -3,7 +3,7 @@ package io.regent.cli.container;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,8 +54,8 @@ public final class Container {
         health.write(false, "The broker is starting");
         Setup setup = Setup.of(file.toAbsolutePath(), overrides, variables, files);
         LogLevels.apply(setup.logLevels());
-        setup.notes().stream().map(Terminal::printable).forEach(LOG::info);
-        setup.warnings().stream().map(Terminal::printable).forEach(LOG::warn);
+        setup.notes().stream().map(Printable::of).forEach(LOG::info);
+        setup.warnings().stream().map(Printable::of).forEach(LOG::warn);
         setup.jaasFile()
                 .ifPresent(
                         jaas -> System.getProperties().putIfAbsent(JaasUtils.JAVA_LOGIN_CONFIG_PARAM, jaas.toString()));

@@ -3,7 +3,7 @@ package io.regent.cli.container;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,11 +46,11 @@ final class FirstTopics {
         Matcher parts = TOPIC.matcher(entry);
         if (!parts.matches()) {
             throw new CommandFailure(
-                    VARIABLE + ": '" + Terminal.printable(entry)
+                    VARIABLE + ": '" + Printable.of(entry)
                             + "' is not NAME:PARTITIONS:REPLICAS with numbers from 1, optionally followed by :compact or :delete");
         }
         Topic.validate(parts.group(1), "the name", problem -> {
-            throw new CommandFailure(VARIABLE + ": " + Terminal.printable(problem));
+            throw new CommandFailure(VARIABLE + ": " + Printable.of(problem));
         });
         CreatableTopic topic = new CreatableTopic()
                 .setName(parts.group(1))

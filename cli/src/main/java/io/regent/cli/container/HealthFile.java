@@ -1,6 +1,6 @@
 package io.regent.cli.container;
 
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ final class HealthFile {
             Files.writeString(
                     next,
                     pid + (isHealthy ? " healthy " : " unhealthy ")
-                            + Instant.now().getEpochSecond() + " " + Terminal.printable(sentence) + "\n");
+                            + Instant.now().getEpochSecond() + " " + Printable.of(sentence) + "\n");
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             if (!hasWarned) {

@@ -1,8 +1,8 @@
 package io.regent.cli.container;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.node.ZooKeeperView;
+import io.regent.common.Printable;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ public final class KafkaTools {
                         "-b --bootstrap_broker_list -z --zookeeper_connect -c --config -s --security-protocol",
                         ""));
             default ->
-                throw new CommandFailure("this image does not have " + Terminal.printable(tool)
+                throw new CommandFailure("this image does not have " + Printable.of(tool)
                         + "; run it in a container of Apache Kafka's image, whose tools work with Regent");
         };
     }

@@ -4,7 +4,7 @@ import com.google.common.primitives.Ints;
 import io.regent.broker.RegentConfigs;
 import io.regent.broker.log.LogDirNames;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -143,7 +143,7 @@ record Setup(
         Integer port = Ints.tryParse(text.strip());
         if (port == null || port < 1 || port > MAX_PORT) {
             throw new CommandFailure(
-                    variable + " must be a port from 1 to " + MAX_PORT + ", not " + Terminal.printable(text));
+                    variable + " must be a port from 1 to " + MAX_PORT + ", not " + Printable.of(text));
         }
         return port;
     }

@@ -5,9 +5,9 @@ import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.ZooKeeperView;
+import io.regent.common.Printable;
 import io.regent.metadata.znode.BrokerZnode;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -106,7 +106,7 @@ record ToolCluster(Optional<String> brokers, Optional<String> zooKeeper, Optiona
             HostAndPort parsed = HostAndPort.fromString(address.replaceFirst("^\\w+://", ""));
             return HostAndPort.fromParts(parsed.getHost().isEmpty() ? "localhost" : parsed.getHost(), parsed.getPort());
         } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new CommandFailure("'" + Terminal.printable(address) + "' is not HOST:PORT", e);
+            throw new CommandFailure("'" + Printable.of(address) + "' is not HOST:PORT", e);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.regent.cli.container;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -48,9 +48,8 @@ final class ToolOptions {
                 ? List.of(typed)
                 : known.stream().filter(name -> name.startsWith(typed)).toList();
         if (matches.size() != 1) {
-            throw failure(
-                    "this image does not translate " + Terminal.printable(typed) + ", only " + String.join(", ", known)
-                            + "; for more, use a container of Apache Kafka's image, whose tools work with Regent");
+            throw failure("this image does not translate " + Printable.of(typed) + ", only " + String.join(", ", known)
+                    + "; for more, use a container of Apache Kafka's image, whose tools work with Regent");
         }
         return matches.getFirst();
     }

@@ -3,7 +3,7 @@ package io.regent.cli.operations;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import io.regent.metadata.ClusterImage;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +30,7 @@ public final class BrokerIds {
         public Integer convert(String text) {
             Integer id = Ints.tryParse(text);
             if (id == null || id < 0) {
-                throw new TypeConversionException("'" + Terminal.printable(text) + "' is not a broker id");
+                throw new TypeConversionException("'" + Printable.of(text) + "' is not a broker id");
             }
             return id;
         }

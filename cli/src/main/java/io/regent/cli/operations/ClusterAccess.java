@@ -5,7 +5,7 @@ import io.regent.cli.cluster.LocalCluster;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -51,7 +51,7 @@ public final class ClusterAccess {
             if (rate.matches(".*[KMGT]i?b(/s)?")) {
                 spec.commandLine()
                         .getErr()
-                        .println(spec.qualifiedName() + ": --rate " + Terminal.printable(rate)
+                        .println(spec.qualifiedName() + ": --rate " + Printable.of(rate)
                                 + " is read as bytes per second, not bits; divide it by 8 if you mean bits");
             }
         }

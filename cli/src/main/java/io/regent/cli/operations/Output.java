@@ -5,7 +5,7 @@ import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
 import io.regent.cli.common.Home;
 import io.regent.cli.common.JsonText;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import io.regent.metadata.PartitionId;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public final class Output {
     /** A line about the work in progress. */
     public void note(String line) {
         eraseProgress();
-        (json ? err : out).println(Terminal.printable(line));
+        (json ? err : out).println(Printable.of(line));
     }
 
     /** As {@link #note}, but on a terminal the next output replaces it. */
@@ -47,7 +47,7 @@ public final class Output {
             note(line);
             return;
         }
-        out.print(ERASE_LINE + Ascii.truncate(Terminal.printable(line), MAX_REWRITTEN_LENGTH, "..."));
+        out.print(ERASE_LINE + Ascii.truncate(Printable.of(line), MAX_REWRITTEN_LENGTH, "..."));
         out.flush();
         isLineOpen = true;
     }

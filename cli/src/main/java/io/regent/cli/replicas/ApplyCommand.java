@@ -2,7 +2,6 @@ package io.regent.cli.replicas;
 
 import com.google.common.collect.Sets;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.ClusterAccess;
 import io.regent.cli.operations.OperatedCluster;
@@ -10,6 +9,7 @@ import io.regent.cli.operations.Output;
 import io.regent.cli.operations.PlanRate;
 import io.regent.cli.operations.PlanReport;
 import io.regent.cli.operations.PlanWatch;
+import io.regent.common.Printable;
 import io.regent.controller.zk.registry.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
@@ -113,7 +113,7 @@ final class ApplyCommand implements Callable<Integer> {
     /** Empty if another command has changed the plan or the marks meanwhile. */
     private Optional<ApplyReport> store(OperatedCluster cluster, OperationZnodes.Stored stored, Reassignment wanted) {
         if (stored.openPlan().isPresent() && !PlanReport.isStuck(stored)) {
-            throw new CommandFailure(Terminal.printable("plan "
+            throw new CommandFailure(Printable.of("plan "
                     + stored.openPlan().get().id() + " has not ended, and a cluster runs one at a time; see it with \""
                     + CommandLines.replicas(spec, "status") + "\", or end it with \""
                     + CommandLines.replicas(spec, "cancel") + "\""));
@@ -130,8 +130,7 @@ final class ApplyCommand implements Callable<Integer> {
             if (!risks.accepted().contains(PlanHead.Risk.REFUSED_WRITES)) {
                 approval.requireNoReductionBelowUnknownMinIsr(image, gap);
             }
-            access.output()
-                    .note(Terminal.printable("Cannot read " + gap + ", so the moves are not checked against it."));
+            access.output().note(Printable.of("Cannot read " + gap + ", so the moves are not checked against it."));
         });
         SortedSet<Integer> drain = new TreeSet<>(wanted.drain().keySet());
         BrokerMarks marks = stored.marks().withDrained(drain);

@@ -2,9 +2,9 @@ package io.regent.cli.replicas;
 
 import com.google.common.collect.Maps;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.operations.BrokerIds;
 import io.regent.cli.operations.Output;
+import io.regent.common.Printable;
 import io.regent.controller.MoveState;
 import io.regent.controller.plan.Layout;
 import io.regent.metadata.Assignment;
@@ -110,7 +110,7 @@ record Approval(List<Move> moves, int inPlace, List<Obstacle> skipped, List<Obst
                     .filter(topic -> MinIsrOverrides.in(topic.config()).isPresent())
                     .isPresent();
             if (move.to().size() < move.from().size() && !hasOwnSetting) {
-                throw new CommandFailure(Terminal.printable(move.partition() + " would have fewer replicas, and " + gap
+                throw new CommandFailure(Printable.of(move.partition() + " would have fewer replicas, and " + gap
                         + " cannot be read; nothing was stored (--accept refused-writes overrides this)"));
             }
         }

@@ -3,8 +3,8 @@ package io.regent.cli.replicas;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.operations.Output;
+import io.regent.common.Printable;
 import io.regent.controller.plan.Layout;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ record BrokerList(SortedMap<Integer, Optional<String>> racks) {
         }
 
         private static TypeConversionException invalid(String reason) {
-            return new TypeConversionException(Terminal.printable(reason));
+            return new TypeConversionException(Printable.of(reason));
         }
     }
 

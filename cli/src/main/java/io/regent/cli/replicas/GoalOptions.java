@@ -5,9 +5,9 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.operations.BrokerIds;
 import io.regent.cli.operations.Output;
+import io.regent.common.Printable;
 import io.regent.controller.plan.Goal;
 import io.regent.controller.plan.Layout;
 import java.util.EnumSet;
@@ -152,7 +152,7 @@ final class GoalOptions {
             List<Integer> ids = Lists.transform(Splitter.on(':').trimResults().splitToList(pair), Ints::tryParse);
             if (ids.size() != 2 || ids.contains(null)) {
                 throw new CommandFailure(
-                        Terminal.printable("--replace '" + pair + "' is not OLD:NEW with two broker ids, such as 3:7"));
+                        Printable.of("--replace '" + pair + "' is not OLD:NEW with two broker ids, such as 3:7"));
             }
             if (successors.put(ids.get(0), ids.get(1)) != null) {
                 throw new CommandFailure("--replace names broker " + ids.get(0) + " twice");
@@ -173,7 +173,7 @@ final class GoalOptions {
             return Pattern.compile(regex).asMatchPredicate();
         } catch (PatternSyntaxException e) {
             throw new CommandFailure(
-                    Terminal.printable(option + " '" + regex + "' is not a regular expression, such as 'orders.*': "
+                    Printable.of(option + " '" + regex + "' is not a regular expression, such as 'orders.*': "
                             + e.getDescription()),
                     e);
         }
@@ -182,7 +182,7 @@ final class GoalOptions {
     /** A mistyped pattern would move the wrong topics. */
     private static void requireMatch(String option, String regex, Set<String> names) {
         if (regex != null && names.stream().noneMatch(compile(option, regex))) {
-            throw new CommandFailure(Terminal.printable(option + " '" + regex
+            throw new CommandFailure(Printable.of(option + " '" + regex
                     + "' matches no topic; it must match the whole name, as 'orders.*' or 'orders|payments' do"));
         }
     }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.SavedText;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.io.CharArrayWriter;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
@@ -70,15 +70,15 @@ final class JsonFile {
         boolean isStandardInput = file.equals(STANDARD_INPUT);
         String name = isStandardInput ? "standard input" : file.toString();
         if (!isStandardInput && Files.isDirectory(file)) {
-            throw new CommandFailure(Terminal.printable(name + " is a directory, not a file"));
+            throw new CommandFailure(Printable.of(name + " is a directory, not a file"));
         }
         try (InputStream bytes = isStandardInput ? System.in : new FileInputStream(file.toFile());
                 Reader text = new SavedText(bytes)) {
             return new JsonFile(name, text).documents(parser);
         } catch (FileNotFoundException e) {
-            throw new CommandFailure(Terminal.printable("cannot read " + e.getMessage()), e);
+            throw new CommandFailure(Printable.of("cannot read " + e.getMessage()), e);
         } catch (IOException e) {
-            throw new CommandFailure(Terminal.printable("cannot read " + name + ": " + e.getMessage()), e);
+            throw new CommandFailure(Printable.of("cannot read " + name + ": " + e.getMessage()), e);
         }
     }
 

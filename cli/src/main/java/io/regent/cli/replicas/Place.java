@@ -1,12 +1,12 @@
 package io.regent.cli.replicas;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 
 /** A position in an input, for messages. Lines and columns count from 1. */
 record Place(String file, int line, int column) {
     CommandFailure failure(String reason) {
-        return new CommandFailure(Terminal.printable(file + ", " + position() + ": " + reason));
+        return new CommandFailure(Printable.of(file + ", " + position() + ": " + reason));
     }
 
     String position() {

@@ -1,9 +1,9 @@
 package io.regent.cli.replicas;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.ClusterAccess;
+import io.regent.common.Printable;
 import io.regent.controller.plan.Goal;
 import io.regent.controller.plan.Planner;
 import io.regent.controller.plan.Proposal;
@@ -74,7 +74,7 @@ final class PlanCommand implements Callable<Integer> {
         goals.requireValid();
         if (out != null) {
             outFault().ifPresent(fault -> {
-                throw new CommandFailure(Terminal.printable("cannot write the plan to " + out + ": " + fault));
+                throw new CommandFailure(Printable.of("cannot write the plan to " + out + ": " + fault));
             });
         }
     }

@@ -2,7 +2,6 @@ package io.regent.cli.replicas;
 
 import com.google.common.collect.Sets;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.BrokerIds;
 import io.regent.cli.operations.BrokerQueries;
@@ -10,6 +9,7 @@ import io.regent.cli.operations.ClusterAccess;
 import io.regent.cli.operations.OperatedCluster;
 import io.regent.cli.operations.Output;
 import io.regent.cli.operations.PlanReport;
+import io.regent.common.Printable;
 import io.regent.controller.plan.Goal;
 import io.regent.controller.plan.Layout;
 import io.regent.controller.zk.registry.OperationZnodes;
@@ -160,7 +160,7 @@ final class PlanSource {
                     + failures.firstEntry().getValue() + ")";
             if (measure == Goal.Measure.SIZE) {
                 throw new CommandFailure(
-                        Terminal.printable("--by size needs " + reason + "; give --sizes, or plan --by count"));
+                        Printable.of("--by size needs " + reason + "; give --sizes, or plan --by count"));
             }
             warnings.add("Cannot read " + reason + ", so the plan may fill a disk there.");
         }
@@ -175,7 +175,7 @@ final class PlanSource {
         List<String> warnings = new ArrayList<>(loaded.warnings());
         if (!unknown.isEmpty()) {
             if (unknown.size() == loaded.layout().partitions().size()) {
-                throw new CommandFailure(Terminal.printable(sizes + " has the size of no partition, not even of "
+                throw new CommandFailure(Printable.of(sizes + " has the size of no partition, not even of "
                         + unknown.getFirst() + "; is it of another cluster?"));
             }
             warnings.add(sizes + " has no size for " + Units.count(unknown.size(), "partition") + " (the first is "

@@ -2,7 +2,7 @@ package io.regent.cli.replicas;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import io.regent.metadata.Move;
 import io.regent.metadata.Replicas;
 import java.io.BufferedWriter;
@@ -41,7 +41,7 @@ final class PlanWriter {
                 }
             }
         } catch (IOException e) {
-            throw new CommandFailure(Terminal.printable("cannot write the plan to " + file + ": " + e.getMessage()), e);
+            throw new CommandFailure(Printable.of("cannot write the plan to " + file + ": " + e.getMessage()), e);
         }
     }
 

@@ -5,10 +5,10 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import io.regent.cli.common.Terminal;
 import io.regent.cli.common.TextTable;
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.Output;
+import io.regent.common.Printable;
 import io.regent.controller.plan.Goal;
 import io.regent.controller.plan.Layout;
 import io.regent.controller.plan.Proposal;
@@ -116,7 +116,7 @@ record ProposalReport(
         int others = change.after().replicas() - chosenAfter;
         return new String[] {
             Integer.toString(id),
-            Terminal.printable(broker(id).rack().orElse("-")),
+            Printable.of(broker(id).rack().orElse("-")),
             broker(id).state() == Layout.State.DRAINED && change.before().replicas() > 0
                     ? "draining"
                     : JsonValues.word(broker(id).state()),

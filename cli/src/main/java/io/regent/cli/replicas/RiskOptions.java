@@ -1,7 +1,7 @@
 package io.regent.cli.replicas;
 
 import com.google.common.collect.Sets;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import io.regent.metadata.PlanHead;
 import io.regent.view.cluster.JsonValues;
 import java.util.EnumSet;
@@ -37,7 +37,7 @@ final class RiskOptions {
                     .filter(risk -> JsonValues.word(risk).equalsIgnoreCase(text))
                     .findFirst()
                     .orElseThrow(() -> new TypeConversionException(
-                            "'" + Terminal.printable(text) + "' is not refused-writes, overload or full-disks"));
+                            "'" + Printable.of(text) + "' is not refused-writes, overload or full-disks"));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.regent.broker.group;
 
 import io.regent.broker.protocol.Kafka4Api;
-import io.regent.common.LogText;
+import io.regent.common.Printable;
 import io.regent.kafka4.common.errors.ApiException;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.StreamsGroupHeartbeatRequestData;
@@ -92,7 +92,7 @@ public record Heartbeats(GroupRequests groups, FeatureGate features, GroupClient
     }
 
     private String sender(String groupId) {
-        return "'" + LogText.of(client.context().clientId()) + "' of group " + LogText.of(groupId) + " at "
+        return "'" + Printable.forLog(client.context().clientId()) + "' of group " + Printable.forLog(groupId) + " at "
                 + client.context().clientAddress();
     }
 

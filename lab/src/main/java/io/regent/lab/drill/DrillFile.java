@@ -3,7 +3,7 @@ package io.regent.lab.drill;
 import io.regent.broker.config.PropertiesFile;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.SavedText;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -160,6 +160,6 @@ record DrillFile(String name, List<DrillLine> lines) {
     }
 
     private static String placed(String name, int number, String message) {
-        return Terminal.printable(name + ", line " + number + ": " + message);
+        return Printable.of(name + ", line " + number + ": " + message);
     }
 }

@@ -1,6 +1,6 @@
 package io.regent.zk.store;
 
-import io.regent.common.LogText;
+import io.regent.common.Printable;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.WatchedZnode;
@@ -154,7 +154,7 @@ public final class Notifications<K> {
                 LOG.warn(
                         "Cannot parse the notification {}: {}. All values are read again",
                         e.path(),
-                        LogText.of(e.reason()));
+                        Printable.forLog(e.reason()));
                 isComplete = false;
             }
         }

@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.common.math.IntMath;
-import io.regent.common.LogText;
+import io.regent.common.Printable;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.ZkFailure;
@@ -167,7 +167,7 @@ final class StoreMirror<K, V> {
     }
 
     private Optional<Stored<V>> report(K key, BadZnodeException bad) {
-        String problem = LogText.of(bad.getMessage());
+        String problem = Printable.forLog(bad.getMessage());
         if (!problem.equals(unreadable.get(key))) {
             listener.unreadable(key, problem);
             unreadable.put(key, problem);

@@ -1,7 +1,7 @@
 package io.regent.zk.store;
 
 import io.regent.common.EssentialThreads;
-import io.regent.common.LogText;
+import io.regent.common.Printable;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;
@@ -124,7 +124,10 @@ final class StoreUpdate<K, V> {
             return;
         }
         // The client gets UNKNOWN_SERVER_ERROR without a message.
-        LOG.warn("Cannot change {}: {}", LogText.of(layout.path(key)), LogText.of(String.valueOf(cause.getMessage())));
+        LOG.warn(
+                "Cannot change {}: {}",
+                Printable.forLog(layout.path(key)),
+                Printable.forLog(String.valueOf(cause.getMessage())));
         failures.put(key, new ApiException(cause));
     }
 

@@ -2,6 +2,7 @@ package io.regent.broker.cluster.feature;
 
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.group.FeatureGate;
+import io.regent.common.Printable;
 import io.regent.metadata.Feature;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.ZnodeCopy;
@@ -81,7 +82,7 @@ public final class ClusterFeatureGate implements FeatureGate {
         if (isEnabled(feature)) {
             return CompletableFuture.completedFuture(null);
         }
-        String name = client.get().replaceAll("\\p{Cntrl}", "?");
+        String name = Printable.of(client.get());
         return attempt(feature, name).exceptionally(failure -> {
             Throwable cause = Errors.maybeUnwrapException(failure);
             if (isFirstRefusal(feature, name)) {

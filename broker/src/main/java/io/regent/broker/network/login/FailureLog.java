@@ -1,7 +1,8 @@
 package io.regent.broker.network.login;
 
-import io.regent.common.Reasons;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.regent.common.Printable;
+import io.regent.common.Reasons;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +24,6 @@ final class FailureLog {
 
     /** Kafka's SCRAM parser quotes a malformed message, which may be the password of a client that speaks PLAIN. */
     private static final Pattern QUOTED_MESSAGE = Pattern.compile("(?<=message format).*", Pattern.DOTALL);
-
-    /** What could begin a new line of the log, or control a terminal. */
-    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
 
     private final ListenerName listener;
     private long windowStartNs;
@@ -64,8 +62,7 @@ final class FailureLog {
         List<String> messages = new ArrayList<>();
         Throwable cause = failure;
         for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {
-            String message =
-                    printable(Reasons.of(cause));
+            String message = printable(Reasons.of(cause));
             if (messages.stream().noneMatch(outer -> outer.contains(message))) {
                 messages.add(message);
             }
@@ -75,8 +72,6 @@ final class FailureLog {
 
     static String printable(String message) {
         String head = message.length() > MAX_MESSAGE_CHARS ? message.substring(0, MAX_MESSAGE_CHARS) + "..." : message;
-        return UNPRINTABLE
-                .matcher(QUOTED_MESSAGE.matcher(head).replaceFirst(""))
-                .replaceAll("?");
+        return Printable.of(QUOTED_MESSAGE.matcher(head).replaceFirst(""));
     }
 }

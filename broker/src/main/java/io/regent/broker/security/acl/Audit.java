@@ -4,7 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.yammer.metrics.core.Meter;
 import io.regent.broker.protocol.Kafka4Api;
-import io.regent.common.LogText;
+import io.regent.common.Printable;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestContext;
@@ -88,12 +88,12 @@ final class Audit implements AutoCloseable {
     private static String line(AuthorizableRequestContext context, Action action, String outcome) {
         ResourcePattern resource = action.resourcePattern();
         return "Principal = "
-                + LogText.of(context.principal().getPrincipalType() + ":"
+                + Printable.forLog(context.principal().getPrincipalType() + ":"
                         + context.principal().getName())
                 + " is " + outcome + " Operation = " + SecurityUtils.operationName(action.operation())
                 + " from host = " + context.clientAddress().getHostAddress()
                 + " on resource = " + SecurityUtils.resourceTypeName(resource.resourceType()) + ":"
-                + resource.patternType() + ":" + LogText.of(resource.name())
+                + resource.patternType() + ":" + Printable.forLog(resource.name())
                 + " for request = " + requestName(context)
                 + " with resourceRefCount = " + action.resourceReferenceCount();
     }

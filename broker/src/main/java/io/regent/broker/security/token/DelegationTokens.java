@@ -2,7 +2,7 @@ package io.regent.broker.security.token;
 
 import com.google.common.collect.Iterables;
 import com.google.common.math.LongMath;
-import io.regent.common.LogText;
+import io.regent.common.Printable;
 import io.regent.zk.store.SharedStore;
 import java.util.HashMap;
 import java.util.List;
@@ -95,8 +95,8 @@ public final class DelegationTokens implements AutoCloseable {
         return change(token::id, stored -> stored.or(() -> Optional.of(token))).thenApply(created -> {
             LOG.info(
                     "{} has created a delegation token for {}",
-                    LogText.of(requester.toString()),
-                    LogText.of(owner.toString()));
+                    Printable.forLog(requester.toString()),
+                    Printable.forLog(owner.toString()));
             return credentials.withSecret(token);
         });
     }

@@ -32,7 +32,7 @@ class FailureLogTest {
                 new IOException("mechanism a\nINFO forged\u001b[0m" + "x".repeat(10_000), new IOException("why")));
 
         assertThat(reason)
-                .startsWith("mechanism a?INFO forged?[0m")
+                .startsWith("mechanism a\\u000aINFO forged\\u001b[0m")
                 .endsWith("...: why")
                 .hasSizeLessThan(400);
     }

@@ -2,7 +2,7 @@ package io.regent.lab.traffic.workload;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Processes;
-import io.regent.cli.common.Terminal;
+import io.regent.common.Printable;
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.KafkaLauncher;
 import java.io.IOException;
@@ -106,7 +106,7 @@ final class ToolLoad implements Load {
             int exitCode = Processes.run(Processes.bound(command), Map.of(), log, TIMEOUT);
             String output = Files.readString(log, StandardCharsets.ISO_8859_1);
             if (exitCode != 0) {
-                throw new IOException(Terminal.printable(output.strip()));
+                throw new IOException(Printable.of(output.strip()));
             }
             return output;
         } catch (IOException e) {
@@ -131,7 +131,7 @@ final class ToolLoad implements Load {
         Matcher summary = pattern.matcher(output);
         if (!summary.find() || Long.parseLong(summary.group(1)) != expected) {
             throw new CommandFailure(
-                    "Kafka's tool did not report " + expected + " records: " + Terminal.printable(output.strip()));
+                    "Kafka's tool did not report " + expected + " records: " + Printable.of(output.strip()));
         }
         return summary;
     }

@@ -1,9 +1,9 @@
 package io.regent.lab.traffic.workload;
 
+import io.regent.common.Printable;
 import com.google.common.base.Splitter;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Nearest;
-import io.regent.cli.common.Terminal;
 import io.regent.lab.report.Numbers;
 import java.util.EnumSet;
 import java.util.List;
@@ -95,7 +95,7 @@ public enum Workload {
         Set<Workload> chosen = EnumSet.noneOf(Workload.class);
         for (String name : names) {
             if (matching(name).isEmpty()) {
-                throw new CommandFailure("there is no workload '" + Terminal.printable(name) + "'; choose " + ALL
+                throw new CommandFailure("there is no workload '" + Printable.of(name) + "'; choose " + ALL
                         + ", or from " + NAMES + Nearest.hint(name, choices()));
             }
             chosen.addAll(matching(name));

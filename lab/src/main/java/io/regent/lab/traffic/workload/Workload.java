@@ -1,9 +1,9 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.common.Printable;
 import com.google.common.base.Splitter;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Nearest;
+import io.regent.common.Printable;
 import io.regent.lab.report.Numbers;
 import java.util.EnumSet;
 import java.util.List;
@@ -14,25 +14,25 @@ import org.apache.kafka.common.record.CompressionType;
 
 /** The loads with which brokers are measured. Workloads that share a cluster run in this order. */
 public enum Workload {
-    SMALL_1(Kind.PRODUCE, Writes.SMALL, Setup.ONE, 5_000, 3),
-    LARGE_1(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.ONE, 600, 1.7),
-    LZ4_1(Kind.PRODUCE, Writes.large(CompressionType.LZ4), Setup.ONE, 600, 1.7),
-    ZSTD_1(Kind.PRODUCE, Writes.large(CompressionType.ZSTD), Setup.ONE, 600, 1.7),
-    WIDE_1(Kind.PRODUCE, Writes.WIDE, Setup.ONE, 300, 2.5),
-    CATCH_UP(Kind.CATCH_UP, Writes.BACKLOG, Setup.ONE, 200, 1.3),
-    TAIL(Kind.TAIL, Writes.SCATTERED, Setup.ONE, 200, 3),
-    SMALL_3(Kind.PRODUCE, Writes.SMALL, Setup.THREE, 1_500, 3),
-    SINGLE_3(Kind.PRODUCE, Writes.single(1), Setup.THREE, 400, 2.5),
-    LARGE_3(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.THREE, 300, 1.5),
-    SPARSE_3(Kind.PRODUCE, Writes.single(1_000), Setup.THREE, 100, 10),
-    WIDE_3(Kind.PRODUCE, Writes.WIDE, Setup.THREE, 40, 3),
-    PRODUCER_PERFORMANCE(Kind.PRODUCER_TOOL, Writes.KILOBYTES, Setup.THREE, 0, 1),
-    CONSUMER_PERFORMANCE(Kind.CONSUMER_TOOL, Writes.KILOBYTES, Setup.THREE, 0, 1),
-    TLS_SMALL(Kind.PRODUCE, Writes.SMALL, Setup.SECURED, 3_000, 1.5),
-    TLS_LARGE(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.SECURED, 400, 1.5),
-    TLS_CATCH_UP(Kind.CATCH_UP, Writes.BACKLOG, Setup.SECURED, 100, 1.5),
-    TLS_TAIL(Kind.TAIL, Writes.SCATTERED, Setup.SECURED, 200, 1.5),
-    IDLE(Kind.IDLE, Writes.single(2_000), Setup.THREE, 0, 2);
+    SMALL_1(Kind.PRODUCE, Writes.SMALL, Setup.ONE, 5_000),
+    LARGE_1(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.ONE, 600),
+    LZ4_1(Kind.PRODUCE, Writes.large(CompressionType.LZ4), Setup.ONE, 600),
+    ZSTD_1(Kind.PRODUCE, Writes.large(CompressionType.ZSTD), Setup.ONE, 600),
+    WIDE_1(Kind.PRODUCE, Writes.WIDE, Setup.ONE, 300),
+    CATCH_UP(Kind.CATCH_UP, Writes.BACKLOG, Setup.ONE, 200),
+    TAIL(Kind.TAIL, Writes.SCATTERED, Setup.ONE, 200),
+    SMALL_3(Kind.PRODUCE, Writes.SMALL, Setup.THREE, 1_500),
+    SINGLE_3(Kind.PRODUCE, Writes.single(1), Setup.THREE, 400),
+    LARGE_3(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.THREE, 300),
+    SPARSE_3(Kind.PRODUCE, Writes.single(1_000), Setup.THREE, 100),
+    WIDE_3(Kind.PRODUCE, Writes.WIDE, Setup.THREE, 40),
+    PRODUCER_PERFORMANCE(Kind.PRODUCER_TOOL, Writes.KILOBYTES, Setup.THREE, 0),
+    CONSUMER_PERFORMANCE(Kind.CONSUMER_TOOL, Writes.KILOBYTES, Setup.THREE, 0),
+    TLS_SMALL(Kind.PRODUCE, Writes.SMALL, Setup.SECURED, 3_000),
+    TLS_LARGE(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.SECURED, 400),
+    TLS_CATCH_UP(Kind.CATCH_UP, Writes.BACKLOG, Setup.SECURED, 100),
+    TLS_TAIL(Kind.TAIL, Writes.SCATTERED, Setup.SECURED, 200),
+    IDLE(Kind.IDLE, Writes.single(2_000), Setup.THREE, 0);
 
     /** The workload names for the help text, whose annotation requires a constant. */
     public static final String NAMES =
@@ -79,15 +79,11 @@ public enum Workload {
     /** Requests a second at which the latency is measured: about a third of what Kafka sustains on two cores. 0 if it has no pace. */
     final int pace;
 
-    /** By which factor Regent should be cheaper than Kafka; for Kafka's tools, faster; for an idle cluster, smaller. */
-    final double goal;
-
-    Workload(Kind kind, Writes writes, Setup setup, int pace, double goal) {
+    Workload(Kind kind, Writes writes, Setup setup, int pace) {
         this.kind = kind;
         this.writes = writes;
         this.setup = setup;
         this.pace = pace;
-        this.goal = goal;
     }
 
     /** @throws CommandFailure if a name is unknown */

@@ -22,10 +22,6 @@ final class WorkloadReport {
     static final String REGENT = "Regent";
     static final String FLOOR = "floor";
 
-    private static final double YOUNG_GOAL = 2;
-    private static final double LATENCY_GOAL = 2;
-    private static final double IDLE_GOAL_MS = 1_000;
-
     /** Above this share of Kafka's processor time, a figure says more about its compilers than about its code. */
     private static final double MAX_COMPILER_PERCENT = 10;
 
@@ -86,7 +82,7 @@ final class WorkloadReport {
         List<String> headings = new ArrayList<>(List.of(""));
         headings.addAll(systems);
         if (compares()) {
-            headings.addAll(List.of("Ratio", "Goal"));
+            headings.add("Ratio");
         }
         List<List<Cell>> rows = new ArrayList<>();
         for (Figure figure : figuresOf(workload)) {
@@ -95,10 +91,7 @@ final class WorkloadReport {
                     .map(value -> Cell.text(text(value)))
                     .orElse(Cell.NONE)));
             if (compares()) {
-                row.add(Cell.text(ratio(workload, figure)
-                        .map(ratio -> String.format(Locale.ROOT, "%.2f", ratio))
-                        .orElse("")));
-                row.add(verdict(workload, figure));
+                row.add(ratioCell(workload, figure));
             }
             rows.add(row);
         }
@@ -134,40 +127,16 @@ final class WorkloadReport {
         return Double.isFinite(own) && Double.isFinite(ratio) ? Optional.of(ratio) : Optional.empty();
     }
 
-    private static Optional<Double> goal(Workload workload, Figure figure) {
-        if (workload.kind.isTool()) {
-            return Optional.of(workload.goal)
-                    .filter(goal -> figure == Figure.THROUGHPUT || figure == Figure.CPU || figure == Figure.P99);
-        }
-        return switch (figure) {
-            case CPU, RESIDENT -> Optional.of(workload.goal);
-            case P99 -> Optional.of(LATENCY_GOAL);
-            case YOUNG_CPU -> Optional.of(YOUNG_GOAL);
-            default -> Optional.empty();
-        };
-    }
-
-    private Cell verdict(Workload workload, Figure figure) {
-        if (figure == Figure.IDLE_CPU) {
-            return value(workload, REGENT, figure)
-                    .map(ms -> verdict("under " + text(IDLE_GOAL_MS), ms < IDLE_GOAL_MS))
-                    .orElse(Cell.NONE);
-        }
-        return goal(workload, figure)
-                .map(goal -> ratio(workload, figure)
-                        .map(ratio -> ratio >= goal && figure != Figure.YOUNG_CPU && isKafkaCompiling(workload)
-                                ? Cell.text(goal + ", Kafka not warm")
-                                : verdict(goal.toString(), ratio >= goal))
-                        .orElse(Cell.text(goal.toString())))
-                .orElse(Cell.text(""));
+    private Cell ratioCell(Workload workload, Figure figure) {
+        boolean isYoung = figure == Figure.YOUNG_CPU || figure == Figure.YOUNG_P99 || figure == Figure.YOUNG_THROUGHPUT;
+        String caveat = !isYoung && isKafkaCompiling(workload) ? ", Kafka not warm" : "";
+        return Cell.text(ratio(workload, figure)
+                .map(ratio -> String.format(Locale.ROOT, "%.2f%s", ratio, caveat))
+                .orElse(""));
     }
 
     private boolean isKafkaCompiling(Workload workload) {
         return kafka.flatMap(name -> value(workload, name, Figure.COMPILERS)).orElse(0.0) > MAX_COMPILER_PERCENT;
-    }
-
-    private static Cell verdict(String goal, boolean met) {
-        return Cell.checked(met, goal + (met ? ", met" : ", missed"));
     }
 
     private static String text(double value) {
@@ -194,7 +163,7 @@ final class WorkloadReport {
                         "goals",
                         withFigures(
                                 Fields.NONE,
-                                figure -> goal(workload, figure)
+                                figure -> GoalsField.of(workload, figure)
                                         .filter(goal -> figuresOf(workload).contains(figure))));
     }
 

@@ -25,7 +25,7 @@ class WorkloadReportTest {
     }
 
     @Test
-    void aRatioSaysHowMuchBetterRegentIsAndWhetherThatMeetsTheGoal() {
+    void aRatioSaysHowMuchBetterRegentIs() {
         report.add(
                 Workload.SMALL_3, "Regent", Map.of(Figure.THROUGHPUT, 9_000.0, Figure.CPU, 100.0, Figure.P99, 800.0));
         report.add(
@@ -35,8 +35,8 @@ class WorkloadReportTest {
         assertThat(ReportText.cells(whole()))
                 .contains(
                         "throughput, a second|9,000|4,500|-|2.00",
-                        "brokers' processor time for a request, µs|100|325|26|3.25|3.0, met",
-                        "p99 at 1,500 requests a second, µs|800|1,200|-|1.50|2.0, missed");
+                        "brokers' processor time for a request, µs|100|325|26|3.25",
+                        "p99 at 1,500 requests a second, µs|800|1,200|-|1.50");
     }
 
     @Test
@@ -44,7 +44,7 @@ class WorkloadReportTest {
         report.add(Workload.SMALL_3, "Regent", Map.of(Figure.P99, 800.0));
         report.add(Workload.SMALL_3, "Kafka", Map.of(Figure.P99, Figure.NOT_SUSTAINED));
 
-        assertThat(ReportText.cells(whole())).contains("p99 at 1,500 requests a second, µs|800|not sustained|-|2.0");
+        assertThat(ReportText.cells(whole())).contains("p99 at 1,500 requests a second, µs|800|not sustained|-");
         JsonNode workload =
                 new ObjectMapper().readTree(JsonRenderer.text(whole())).at("/workloads/0");
         assertThat(workload.findValuesAsText("p99Micros")).containsExactly("800.0", "2.0");
@@ -52,18 +52,24 @@ class WorkloadReportTest {
     }
 
     @Test
-    void anIdleBrokerHasALimitOfItsOwn() {
+    void goalsAreInTheJsonButNotInTheTable() throws IOException {
         report.add(Workload.IDLE, "Regent", Map.of(Figure.IDLE_CPU, 1_200.0, Figure.RESIDENT, 250.0));
         report.add(Workload.IDLE, "Kafka", Map.of(Figure.IDLE_CPU, 3_600.0, Figure.RESIDENT, 500.0));
 
         assertThat(ReportText.cells(whole()))
                 .contains(
-                        "processor time of the busiest broker, ms a minute|1,200|3,600|-|3.00|under 1,000, missed",
-                        "resident memory of the largest broker, MB|250|500|-|2.00|2.0, met");
+                        "processor time of the busiest broker, ms a minute|1,200|3,600|-|3.00",
+                        "resident memory of the largest broker, MB|250|500|-|2.00");
+        assertThat(ReportText.cells(whole()).toString()).doesNotContain("Goal", "missed");
+        assertThat(new ObjectMapper()
+                        .readTree(JsonRenderer.text(whole()))
+                        .at("/workloads/0/goals/" + Figure.RESIDENT.key)
+                        .asDouble())
+                .isEqualTo(2);
     }
 
     @Test
-    void noGoalIsMetWhileKafkasCompilersStillRun() {
+    void aRatioOfWarmBrokersIsMarkedWhileKafkasCompilersStillRun() {
         report.add(Workload.SMALL_3, "Regent", Map.of(Figure.CPU, 50.0, Figure.YOUNG_CPU, 400.0));
         report.add(
                 Workload.SMALL_3,
@@ -72,8 +78,8 @@ class WorkloadReportTest {
 
         assertThat(ReportText.cells(whole()))
                 .contains(
-                        "brokers' processor time for a request, µs|50|900|-|18.00|3.0, Kafka not warm",
-                        "after the start: processor time, µs|400|4,000|-|10.00|2.0, met");
+                        "brokers' processor time for a request, µs|50|900|-|18.00, Kafka not warm",
+                        "after the start: processor time, µs|400|4,000|-|10.00");
     }
 
     @Test

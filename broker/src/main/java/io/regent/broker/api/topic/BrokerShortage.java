@@ -52,14 +52,23 @@ public final class BrokerShortage {
         Predicate<MetadataSnapshot> isOutdated =
                 now -> now.contains(topic) || now.aliveBrokers().size() > brokers;
         long waitMs = startGap.minusNanos(System.nanoTime() - lastStartNs).toMillis();
-        var unused = metadata.await(isOutdated, waitMs).thenAccept(now -> {
-            if (isOutdated.test(now)) {
-                lastStartNs = System.nanoTime();
-                reported.remove(key);
-            } else {
-                warn(topic, key, brokers, message);
-            }
-        });
+        metadata.await(isOutdated, waitMs)
+                .thenAccept(now -> {
+                    if (isOutdated.test(now)) {
+                        lastStartNs = System.nanoTime();
+                        reported.remove(key);
+                    } else {
+                        warn(topic, key, brokers, message);
+                    }
+                })
+                .exceptionally(failure -> {
+                    LOG.error(
+                            "Cannot explain why topic {} was not created. The controller responded: {}",
+                            topic,
+                            message,
+                            failure);
+                    return null;
+                });
     }
 
     /** A later shortage is reported again. */

@@ -20,6 +20,8 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
@@ -182,6 +184,16 @@ class AutoTopicCreationTest {
         @Override
         public CompletableFuture<ControllerResponse> request(Event.Request request) {
             throw new AssertionError("not the active controller");
+        }
+    }
+
+    @Test
+    void aFailureToExplainAShortageIsLogged() {
+        AbstractConfig withoutKeys = new AbstractConfig(new ConfigDef(), Map.of(), false);
+        try (CapturedLog log = new CapturedLog("io.regent.broker.api.topic", Level.ERROR)) {
+            new BrokerShortage(withoutKeys, metadata, Duration.ZERO).refused("orders", "too few brokers");
+
+            assertThat(log.lines()).singleElement().asString().contains("orders", "too few brokers", "Exception");
         }
     }
 }

@@ -37,6 +37,7 @@ import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.zk.client.ReadOnlySession;
 import io.regent.zk.client.RetriedCall;
+import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.client.ZkUnreachableException;
 import io.regent.zk.client.Znode;
@@ -143,7 +144,8 @@ final class Check {
         try (ReadOnlySession session = ReadOnlySession.open(zooKeeper, reads)) {
             List<ServerReport> servers = ServerReport.readAll(zooKeeper);
             servers.forEach(server -> findings.add(ZooKeeperVersions.of(server)));
-            findings.addAll(ZooKeeperRights.read(session).findings());
+            boolean isSetAclGiven = config.given().containsKey(ZkSecurity.SET_ACL);
+            findings.addAll(ZooKeeperRights.read(session, isSetAclGiven).findings());
             Optional<Observation> seen = clusterId(session).map(id -> observe(session, id));
             findings.addAll(HostLossChecks.of(
                     servers, seen.map(DetectionChecks::ofLostHosts).orElse(List.of())));

@@ -43,7 +43,7 @@ import org.apache.zookeeper.data.Id;
  * @param acls of those {@link #NEEDED} znodes that exist; an empty list if the session may not even read the ACL
  * @param proven the session has at least one of these identities; empty if nothing is known
  * @param hasLogin whether the node logs in, by SASL or with a certificate
- * @param setsAcls {@code zookeeper.set.acl}
+ * @param setsAcls whether the node would protect the znodes that it creates
  */
 record ZooKeeperRights(SortedMap<String, List<ACL>> acls, Set<Id> proven, boolean hasLogin, boolean setsAcls) {
     private static final String CLOSED_ZNODE = EntityType.USERS.parent();
@@ -71,9 +71,11 @@ record ZooKeeperRights(SortedMap<String, List<ACL>> acls, Set<Id> proven, boolea
     /**
      * Blocks.
      *
+     * @param isSetAclGiven whether the node sets {@code zookeeper.set.acl}. If not, a node with an identity protects its
+     *     znodes exactly if the cluster protects {@code /brokers/ids}
      * @throws StartupException if ZooKeeper does not respond
      */
-    static ZooKeeperRights read(ReadOnlySession session) {
+    static ZooKeeperRights read(ReadOnlySession session, boolean isSetAclGiven) {
         SortedMap<String, List<ACL>> acls = new TreeMap<>();
         for (String path : NEEDED.keySet()) {
             unlessDenied(session.acl(path), Optional.of(List.of())).ifPresent(acl -> acls.put(path, acl));
@@ -81,11 +83,13 @@ record ZooKeeperRights(SortedMap<String, List<ACL>> acls, Set<Id> proven, boolea
         boolean mayRead = unlessDenied(new ClusterZnodes(session).exists(CLOSED_ZNODE), false);
         Set<Id> readers = granted(acls.getOrDefault(CLOSED_ZNODE, List.of()), Perms.READ);
         ZkSecurity security = session.settings().security();
+        List<ACL> ofBrokers = acls.get(BrokerZnode.PARENT);
+        boolean followsCluster = !isSetAclGiven && security.hasIdentity() && ofBrokers != null;
         return new ZooKeeperRights(
                 acls,
                 mayRead && !readers.contains(Ids.ANYONE_ID_UNSAFE) ? readers : Set.of(),
                 security.hasLogin() || !security.certificates().isEmpty(),
-                security.setsAcls());
+                followsCluster ? !granted(ofBrokers, ~Perms.READ).contains(Ids.ANYONE_ID_UNSAFE) : security.setsAcls());
     }
 
     private static <T> T unlessDenied(CompletableFuture<T> call, T ifDenied) {

@@ -194,6 +194,16 @@ final class CheckedCluster implements AutoCloseable {
                 .toArray(String[]::new));
     }
 
+    /** As {@link #check}, for a node whose file lacks one of the brokers' keys. */
+    Result checkWithout(String key) throws Exception {
+        String value = common.remove(key);
+        try {
+            return check();
+        } finally {
+            common.put(key, value);
+        }
+    }
+
     /** Checks the controller-only node 9, and asserts that neither a znode nor the log directory was touched. */
     Result run(String... options) throws Exception {
         Map<String, Stat> before = znodes();

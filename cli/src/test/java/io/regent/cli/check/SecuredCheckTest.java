@@ -110,4 +110,12 @@ class SecuredCheckTest {
 
         assertThat(codes(otherStores)).contains("ERROR tls-failed");
     }
+
+    @Test
+    void aNodeWithALoginIsWarnedOfOpenZnodesOnlyIfItTurnsAclsOff() throws Exception {
+        assertThat(cluster.checkWithout(ZkSecurity.SET_ACL).codes())
+                .contains("INFO takeover-changes-nothing")
+                .doesNotContain("WARNING zookeeper-set-acl");
+        assertThat(codes(ZkSecurity.SET_ACL + "=false")).contains("WARNING zookeeper-set-acl");
+    }
 }

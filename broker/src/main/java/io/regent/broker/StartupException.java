@@ -1,6 +1,6 @@
 package io.regent.broker;
 
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A broker could not start. The message gives the reason in one line, for the user. */
@@ -19,7 +19,7 @@ public final class StartupException extends RuntimeException {
         if (cause instanceof StartupException startup) {
             return startup;
         }
-        String text = Reasons.of(cause);
+        String text = ExceptionText.of(cause);
         return new StartupException(text.replace('\n', ' '), cause);
     }
 }

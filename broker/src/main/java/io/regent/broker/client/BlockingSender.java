@@ -1,8 +1,8 @@
 package io.regent.broker.client;
 
 import io.regent.broker.protocol.RawRequest;
+import io.regent.common.ExceptionText;
 import io.regent.common.MonotonicTime;
-import io.regent.common.Reasons;
 import io.regent.controller.transport.Handshake;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -213,7 +213,7 @@ public final class BlockingSender implements AutoCloseable {
         if (cause instanceof AbandonedException abandoned) {
             return abandoned;
         }
-        peer.lastFailure = "Connection to " + peer.node + " " + what + ": " + Reasons.ofRootCause(cause);
+        peer.lastFailure = "Connection to " + peer.node + " " + what + ": " + ExceptionText.ofRootCause(cause);
         peer.retryMs = time.milliseconds() + sockets.reconnectBackoffMs();
         return new IOException(peer.lastFailure, cause);
     }

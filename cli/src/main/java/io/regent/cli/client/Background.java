@@ -1,7 +1,7 @@
 package io.regent.cli.client;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
@@ -40,7 +40,7 @@ final class Background {
             case SocketTimeoutException late -> "no response in time";
             case UnknownHostException unknown -> "unknown host";
             case UnresolvedAddressException unknown -> "unknown host";
-            default -> Reasons.withCauses(failure).replaceFirst("\\.$", "");
+            default -> ExceptionText.withCauses(failure).replaceFirst("\\.$", "");
         };
     }
 

@@ -1,7 +1,7 @@
 package io.regent.cli.common;
 
 import io.regent.broker.config.PropertiesFile;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import io.regent.zk.client.ZkSecurity;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -66,7 +66,7 @@ public final class ClientSettings {
             var unused = ZkSecurity.of(settings.resolved());
             return settings;
         } catch (KafkaException | IllegalArgumentException e) {
-            throw new CommandFailure("invalid settings in " + file + ": " + Reasons.withCauses(e), e);
+            throw new CommandFailure("invalid settings in " + file + ": " + ExceptionText.withCauses(e), e);
         }
     }
 

@@ -2,7 +2,7 @@ package io.regent.cli.migrate;
 
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.operations.Output;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -43,7 +43,7 @@ abstract class StepCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new CommandFailure(DurableFiles.reason(e) + "; remove the cause, and run the command again", e);
         } catch (KafkaException e) {
-            throw new CommandFailure(Reasons.withCauses(e), e);
+            throw new CommandFailure(ExceptionText.withCauses(e), e);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.regent.cli.node;
 
 import io.regent.cli.common.ClientSettings;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -79,7 +79,7 @@ final class SecureConnection implements BrokerConnection {
         try {
             return settings.newChannelBuilder();
         } catch (KafkaException e) {
-            throw new IOException(Reasons.withCauses(e), e);
+            throw new IOException(ExceptionText.withCauses(e), e);
         }
     }
 
@@ -118,7 +118,7 @@ final class SecureConnection implements BrokerConnection {
             case NOT_CONNECTED -> "the connection was refused";
             case AUTHENTICATION_FAILED ->
                 (ended.exception() instanceof SslAuthenticationException ? "" : "the login was refused: ")
-                        + Reasons.withCauses(ended.exception());
+                        + ExceptionText.withCauses(ended.exception());
             case AUTHENTICATE ->
                 "the broker closed the connection during the handshake; check that its listener uses " + protocol
                         + ", and see its log";

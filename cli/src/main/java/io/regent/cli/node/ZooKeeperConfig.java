@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import io.regent.broker.config.PropertiesFile;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.InputFile;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import io.regent.zk.server.ZkServerSecurity;
 import java.io.File;
 import java.io.IOException;
@@ -142,7 +142,7 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
     }
 
     private String reason(Exception e) {
-        String message = Reasons.ofRootCause(e);
+        String message = ExceptionText.ofRootCause(e);
         return isAboutANumber(e) ? keyThatIsNoNumber(message) : message;
     }
 

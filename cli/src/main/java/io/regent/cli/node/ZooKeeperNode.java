@@ -1,7 +1,7 @@
 package io.regent.cli.node;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import io.regent.zk.server.ZkServerSecurity;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -64,12 +64,12 @@ public final class ZooKeeperNode implements Runnable {
                 runAlone();
             }
         } catch (BindException e) {
-            throw new CommandFailure("cannot listen on " + addresses() + ": " + Reasons.ofRootCause(e), e);
+            throw new CommandFailure("cannot listen on " + addresses() + ": " + ExceptionText.ofRootCause(e), e);
         } catch (DatadirException e) {
             throw new CommandFailure(
-                    "cannot use the data directory " + config.getDataDir() + ": " + Reasons.ofRootCause(e), e);
+                    "cannot use the data directory " + config.getDataDir() + ": " + ExceptionText.ofRootCause(e), e);
         } catch (IOException | AdminServerException e) {
-            throw new CommandFailure("ZooKeeper failed: " + Reasons.ofRootCause(e), e);
+            throw new CommandFailure("ZooKeeper failed: " + ExceptionText.ofRootCause(e), e);
         }
     }
 

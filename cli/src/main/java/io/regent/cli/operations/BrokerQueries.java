@@ -4,7 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.node.BrokerProbe;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import io.regent.controller.fitness.Right;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
@@ -140,7 +140,7 @@ public final class BrokerQueries {
         try {
             admin = Admin.create(config(addresses));
         } catch (KafkaException e) {
-            return failAll(Reasons.ofRootCause(e));
+            return failAll(ExceptionText.ofRootCause(e));
         }
         try {
             Map<Integer, KafkaFuture<T>> pending = new TreeMap<>();
@@ -176,7 +176,7 @@ public final class BrokerQueries {
         }
         return failure instanceof TimeoutException
                 ? "no response within " + TIMEOUT_MS / 1_000 + " s"
-                : Reasons.of(failure);
+                : ExceptionText.of(failure);
     }
 
     private Map<String, Object> config(List<String> addresses) {

@@ -4,7 +4,7 @@ import com.google.common.util.concurrent.AtomicLongMap;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.BrokerProbe;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import io.regent.lab.node.KafkaClients;
 import java.io.IOException;
 import java.time.Duration;
@@ -100,7 +100,7 @@ public final class DrilledGroups implements AutoCloseable {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         } catch (RuntimeException e) {
-            lastError = Reasons.withCauses(e);
+            lastError = ExceptionText.withCauses(e);
             stopped = true;
         }
     }
@@ -127,7 +127,7 @@ public final class DrilledGroups implements AutoCloseable {
                 sendHeartbeats(broker, steady);
             }
         } catch (IOException | RetriableException e) {
-            lastError = "broker " + coordinator.id() + ": " + Reasons.withCauses(e);
+            lastError = "broker " + coordinator.id() + ": " + ExceptionText.withCauses(e);
         }
     }
 

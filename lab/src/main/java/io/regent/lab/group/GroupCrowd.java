@@ -3,7 +3,7 @@ package io.regent.lab.group;
 import com.google.common.util.concurrent.AtomicLongMap;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.BrokerProbe;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import io.regent.lab.node.KafkaClients;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -109,7 +109,7 @@ public final class GroupCrowd implements AutoCloseable {
             throw new CommandFailure(
                     e.getCause() instanceof TimeoutException
                             ? unsettled.size() + " groups were not assigned in time; the last error was: " + lastError
-                            : "a heartbeat failed: " + Reasons.withCauses(e.getCause()),
+                            : "a heartbeat failed: " + ExceptionText.withCauses(e.getCause()),
                     e);
         }
     }
@@ -143,7 +143,7 @@ public final class GroupCrowd implements AutoCloseable {
     public void verify() {
         GroupVerdict verdict = new GroupVerdict(
                 Map.copyOf(figures.asMap()),
-                failure.isDone() ? Optional.of(Reasons.withCauses(failure.exceptionNow())) : Optional.empty());
+                failure.isDone() ? Optional.of(ExceptionText.withCauses(failure.exceptionNow())) : Optional.empty());
         if (!verdict.passed()) {
             throw new CommandFailure("the measurement is invalid. " + verdict.text());
         }

@@ -5,7 +5,7 @@ import io.regent.broker.cluster.insight.BrokerAccess;
 import io.regent.broker.group.CoordinatorClient;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.protocol.RawRequest;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -128,7 +128,7 @@ final class BrokerCalls {
                 problems.add(problem(each.broker(), question, "it has not responded in time"));
             } catch (ExecutionException e) {
                 Throwable cause = Throwables.getRootCause(e);
-                problems.add(problem(each.broker(), question, Reasons.of(cause)));
+                problems.add(problem(each.broker(), question, ExceptionText.of(cause)));
             }
         }
         return answers;

@@ -15,7 +15,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Promise;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import io.regent.controller.transport.ConnectionSecurity.Login;
 import io.regent.controller.transport.Obstacle.Cause;
 import io.regent.metadata.Endpoint;
@@ -346,7 +346,7 @@ public final class Handshake extends ChannelDuplexHandler {
 
     /** The outermost message says what failed, and the innermost often why, such as the date on which a certificate expired. */
     private static String describe(Throwable failure) {
-        String what = Reasons.of(failure);
+        String what = ExceptionText.of(failure);
         String why = Throwables.getRootCause(failure).getMessage();
         return why == null || what.contains(why) ? what : what + " (" + why + ")";
     }

@@ -1,8 +1,8 @@
 package io.regent.broker.network.login;
 
 import io.netty.handler.ssl.NotSslRecordException;
+import io.regent.common.ExceptionText;
 import io.regent.common.Printable;
-import io.regent.common.Reasons;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +62,7 @@ final class FailureLog {
         List<String> messages = new ArrayList<>();
         Throwable cause = failure;
         for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {
-            String message = printable(Reasons.of(cause));
+            String message = printable(ExceptionText.of(cause));
             if (messages.stream().noneMatch(outer -> outer.contains(message))) {
                 messages.add(message);
             }

@@ -2,7 +2,7 @@ package io.regent.broker.security.tls;
 
 import com.google.common.base.Throwables;
 import io.regent.broker.BrokerConfig;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -186,7 +186,7 @@ public final class CertificateChecks {
                     Store.KEYSTORE,
                     title(chain.getFirst()) + ", issued by " + chain.getFirst().getIssuerX500Principal()
                             + ", is not trusted by " + trustStore + ", so brokers cannot connect to each other: "
-                            + Reasons.ofRootCause(e)));
+                            + ExceptionText.ofRootCause(e)));
         }
     }
 

@@ -2,7 +2,7 @@ package io.regent.lab.traffic.workload;
 
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.common.CommandFailure;
-import io.regent.common.Reasons;
+import io.regent.common.ExceptionText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -182,7 +182,7 @@ final class Driver implements AutoCloseable {
     }
 
     private static CommandFailure failure(IOException e) {
-        return new CommandFailure("a connection of the load failed: " + Reasons.withCauses(e), e);
+        return new CommandFailure("a connection of the load failed: " + ExceptionText.withCauses(e), e);
     }
 
     @Override

@@ -6,10 +6,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-class ReasonsTest {
+class ExceptionTextTest {
     @Test
     void aRootCauseWithoutAMessageIsNamedByItsClass() {
-        assertThat(Reasons.ofRootCause(new IOException("failed", new EOFException())))
+        assertThat(ExceptionText.ofRootCause(new IOException("failed", new EOFException())))
                 .isEqualTo("java.io.EOFException");
     }
 
@@ -17,7 +17,7 @@ class ReasonsTest {
     void causesAreJoinedWithoutWrappersAndRepetitions() {
         var refusal = new IOException("refused: wrong password", new IOException("wrong password"));
 
-        assertThat(Reasons.withCauses(new RuntimeException(new IOException("no login", refusal))))
+        assertThat(ExceptionText.withCauses(new RuntimeException(new IOException("no login", refusal))))
                 .isEqualTo("no login: refused: wrong password");
     }
 }

@@ -5,8 +5,8 @@ import java.nio.file.NoSuchFileException;
 import java.util.Objects;
 
 /** Turns an exception into the reason that a message gives. Pure functions, which never return null. */
-public final class Reasons {
-    private Reasons() {}
+public final class ExceptionText {
+    private ExceptionText() {}
 
     /** Returns the exception's message, or its class if it has no message. */
     public static String of(Throwable failure) {

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * the election, every earlier change is marked, and the cache is correct once no znode is dirty. Watches miss what happens during
  * a disconnect, so after a reconnect everything is marked, as it is before the first read.
  *
- * <p>While this node is the active controller, it alone writes partitions' states. These are marked but not read until its term
+ * <p>While this node is the active controller, it knows partitions' states from its image. They are marked but not read until its term
  * ends. Changes of topics' znodes are read and reported, since old tools create and expand topics by writing them. During a
  * burst of writes, by this node or another, the cache pauses its watches: handling an event for each write would cost more than
  * the writes. When the watches resume, everything is marked.

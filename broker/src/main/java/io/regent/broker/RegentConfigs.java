@@ -24,7 +24,7 @@ public final class RegentConfigs {
     public static final String FAILURE_DETECTION_SESSION = "session";
     private static final String FAILURE_DETECTION_DOC =
             "How nodes detect that a broker or the controller has failed. With 'connection', a node is declared "
-                    + "dead, and its ephemeral znodes are deleted, as soon as a connection to it has closed and its "
+                    + "dead as soon as its connections have closed together and its "
                     + "advertised listener refuses new ones. Nodes also exchange heartbeats to detect hangs and network "
                     + "failures. With 'session', a node is dead only when its ZooKeeper session ends, as in Apache Kafka.";
 

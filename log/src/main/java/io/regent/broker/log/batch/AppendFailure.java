@@ -1,6 +1,5 @@
 package io.regent.broker.log.batch;
 
-import io.regent.broker.log.PartitionLog;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ProduceResponse.RecordError;
@@ -14,7 +13,7 @@ import org.apache.kafka.storage.internals.log.RecordValidationException;
  */
 public record AppendFailure(Errors error, List<RecordError> recordErrors, String message) {
 
-    /** Converts any exception of {@link PartitionLog#appendAsLeader}. */
+    /** Converts any exception of {@code PartitionLog.appendAsLeader}. */
     public static AppendFailure of(Throwable failure) {
         if (failure instanceof RecordValidationException invalid) {
             return new AppendFailure(

@@ -52,7 +52,7 @@ class LostZooKeeperTest {
     @TempDir
     private Path dir;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.regent.controller.zk");
+    private final Logger logger = (Logger) LoggerFactory.getLogger("io.regent");
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeEach

@@ -16,6 +16,7 @@ import io.regent.local.LocalAuthority.Identity;
 import io.regent.local.LocalAuthority.Validity;
 import io.regent.testing.TestPorts;
 import io.regent.zk.client.RetriedCall;
+import io.regent.zk.client.ServerStatus;
 import io.regent.zk.client.ZkRefusedException;
 import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
@@ -305,6 +306,18 @@ class ZooKeeperLoginTest {
         Map<String, String> keys = withExpiredCertificate();
 
         assertRefused(keys, KEY_STORE + "=" + keys.get(KEY_STORE) + ": the certificate of CN=client expired at");
+    }
+
+    /** The server closes the connection while the client may still be writing its part of the handshake. */
+    @Test
+    void everyQueryWithARejectedCertificateGetsTheServersAlert() throws Exception {
+        zooKeeper.start(serverTls(TestCertificates.broker()));
+        ZkSecurity security = ZkSecurity.of(withExpiredCertificate());
+
+        for (int query = 0; query < 20; query++) {
+            assertThatThrownBy(() -> ServerStatus.read("127.0.0.1", zooKeeper.port(), security, 30_000))
+                    .hasMessageContaining("fatal alert");
+        }
     }
 
     private static Map<String, String> withExpiredCertificate() {

@@ -1,8 +1,11 @@
 package io.regent.zk.client;
 
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -69,7 +72,7 @@ public final class ServerStatus {
     private static String send(
             String word, String host, int port, Optional<ZkSecurity> tls, TlsContexts contexts, int timeoutMs)
             throws IOException {
-        try (Socket plain = new Socket()) {
+        try (Socket plain = new SocketWithoutWriteErrors()) {
             plain.setSoTimeout(timeoutMs);
             plain.setTcpNoDelay(true);
             plain.connect(new InetSocketAddress(host, port), timeoutMs);
@@ -97,5 +100,25 @@ public final class ServerStatus {
 
     private static Optional<String[]> list(ClientConfig config, String property) {
         return Optional.ofNullable(config.getProperty(property)).map(value -> value.split(",", -1));
+    }
+
+    /**
+     * A server that rejects the client's certificate sends an alert and closes the connection, while the client may still be
+     * writing. The failed write would hide that alert, so this socket leaves it to the next read to report the end.
+     */
+    private static final class SocketWithoutWriteErrors extends Socket {
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            return new FilterOutputStream(super.getOutputStream()) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    try {
+                        out.write(bytes, offset, length);
+                    } catch (SocketException closedByServer) {
+                        // A read follows each write.
+                    }
+                }
+            };
+        }
     }
 }

@@ -68,7 +68,8 @@
             <configuration>
               <skip>false</skip>
               <excludes>
-                <exclude>logback-test.xml</exclude>
+                <!-- The logback-test.xml of a later module takes precedence over this name without a warning. -->
+                <exclude>logback.xml</exclude>
               </excludes>
             </configuration>
           </execution>

@@ -93,7 +93,7 @@ public final class TransactionService implements LeadershipListener, AutoCloseab
         return coordinator.requests();
     }
 
-    /** Verifies transactions before their records are appended here, whoever coordinates them. */
+    /** Checks each transaction with its coordinator before this broker appends its records. */
     public TransactionVerifier verifier() {
         return verifier;
     }

@@ -1,5 +1,5 @@
 /**
- * This package stops the parts of a broker in order, and defines the hang and the crash that tests can inject.
+ * This package stops the parts of a broker in sequence, and defines the hang and the crash that tests can inject.
  *
  * <p>Begin with {@code ShutdownStack} and {@code Faults}.
  */

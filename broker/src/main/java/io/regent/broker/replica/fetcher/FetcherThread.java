@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  *       retry of a paused partition. A new assignment abandons the fetch once {@link #GRACE_MS} have passed since the
  *       iteration began, because writes with acks=all to a new leader wait for its followers. A removal does not
  *       abandon a fetch.
- *   <li><b>Backing off</b>, after the whole iteration has failed. All partitions are told that their leader is not
+ *   <li><b>Backing off</b>, after the whole iteration has failed. All partitions are notified that their leader is not
  *       responding. The pause grows exponentially with consecutive failures, and a queued change ends it early.
  *   <li><b>Closed</b>, from any state after {@link #initiateClose}. Any fetch is abandoned, and the thread closes its
  *       connection and ends.

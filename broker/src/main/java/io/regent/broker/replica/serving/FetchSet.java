@@ -57,7 +57,7 @@ import org.apache.kafka.storage.internals.log.FetchParams;
  * <ul>
  *   <li>No change is missed: a slot is subscribed, and its mark cleared, before it is read. A change during or after
  *       the read marks the slot again.
- *   <li>Only {@code send} records what the client has been told, so a discarded result is read again.
+ *   <li>Only {@code send} records what was sent to the client, so a discarded result is read again.
  *   <li>Rights are checked, and a follower's progress is recorded, only in the first read of a request. A refused slot
  *       is not subscribed. For slots that are not due, an {@link IdleSpell} keeps the follower caught up.
  *   <li>At most one request waits on the set.

@@ -8,9 +8,7 @@ import io.regent.it.random.Cluster;
 import io.regent.it.random.Setup;
 import io.regent.it.random.SlowDisks;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 
@@ -100,16 +98,8 @@ final class RandomizedCluster implements Cluster, AutoCloseable {
         proxies.of(broker).resume();
     }
 
-    /** Copies the brokers' whole logs, and returns the absolute path of the copies. */
-    Path saveLogs(Path target) throws IOException {
-        Files.createDirectories(target);
-        for (NodeName broker : cluster.local().brokers()) {
-            Path log = cluster.local().files().log(broker);
-            if (Files.exists(log)) {
-                Files.copy(log, target.resolve(broker + ".log"), StandardCopyOption.REPLACE_EXISTING);
-            }
-        }
-        return target.toAbsolutePath();
+    Diagnostics diagnostics() {
+        return new Diagnostics(cluster.local());
     }
 
     @Override

@@ -37,14 +37,14 @@ class RandomizedIT {
                     run.execute(LENGTH);
                 }
             } catch (Exception | AssertionError e) {
-                Path logs = cluster.saveLogs(Path.of("target", "randomized", Long.toString(SEED)));
+                String diagnostics = cluster.diagnostics().saveTo(Path.of("target", "randomized", Long.toString(SEED)));
                 throw new AssertionError(
-                        "%s%nRepeat with: bin/randomized %d %d%nThe brokers' logs are in %s%n%s%nHistory:%n%s"
+                        "%s%nRepeat with: bin/randomized %d %d%n%s%n%s%nHistory:%n%s"
                                 .formatted(
                                         e.getMessage(),
                                         LENGTH.toMinutes(),
                                         SEED,
-                                        logs,
+                                        diagnostics,
                                         setup.describe(),
                                         journal.history()),
                         e);

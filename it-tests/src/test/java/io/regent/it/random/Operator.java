@@ -45,15 +45,23 @@ record Operator(Admin admin, Cluster cluster, Journal journal) {
     }
 
     void throttle(int broker, int bytesPerSecond) throws InterruptedException {
-        set(
-                new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker)),
+        attempt(set(
+                resourceOf(broker),
                 bytesPerSecond,
                 "leader.replication.throttled.rate",
-                "follower.replication.throttled.rate");
+                "follower.replication.throttled.rate"));
     }
 
     void configureBrokers(String key, int value) throws InterruptedException {
-        set(ALL_BROKERS, value, key);
+        attempt(set(ALL_BROKERS, value, key));
+    }
+
+    /** Gives a broker its own value, which overrides later changes for all brokers. This request is repeated until it succeeds. */
+    void pin(int broker, String key, int value) throws InterruptedException {
+        journal.require(() -> {
+            set(resourceOf(broker), value, key).get();
+            return Optional.empty();
+        });
     }
 
     void moveToLogDir(int broker, List<TopicPartition> partitions, int logDir) throws InterruptedException {
@@ -76,11 +84,15 @@ record Operator(Admin admin, Cluster cluster, Journal journal) {
                 .all());
     }
 
-    private void set(ConfigResource resource, int value, String... keys) throws InterruptedException {
+    private static ConfigResource resourceOf(int broker) {
+        return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker));
+    }
+
+    private Future<Void> set(ConfigResource resource, int value, String... keys) {
         List<AlterConfigOp> changes = Stream.of(keys)
                 .map(key -> new AlterConfigOp(new ConfigEntry(key, Integer.toString(value)), AlterConfigOp.OpType.SET))
                 .toList();
-        attempt(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
+        return admin.incrementalAlterConfigs(Map.of(resource, changes)).all();
     }
 
     private void attempt(Future<?> request) throws InterruptedException {

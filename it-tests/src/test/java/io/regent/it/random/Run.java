@@ -33,6 +33,7 @@ public final class Run implements AutoCloseable {
 
     /** Begins new rounds for this long. A violation is thrown as an {@link AssertionError}. */
     public void execute(Duration length) throws Exception {
+        pinKafkasFetchers();
         startLastingTraffic();
         startRecreatedTraffic();
         lasting.awaitRecords();
@@ -56,6 +57,24 @@ public final class Run implements AutoCloseable {
         }
         processes().requireAllServing();
         journal.require(states::unhealthy);
+    }
+
+    /**
+     * With TLS between brokers, Kafka 3.9.2 deadlocks if the number of its fetchers changes while a LeaderAndIsr starts or stops one:
+     * the two take the locks of its {@code DynamicBrokerConfig} and its fetcher manager in opposite orders. A cluster without Regent
+     * deadlocks too.
+     */
+    private void pinKafkasFetchers() throws InterruptedException {
+        String key = "num.replica.fetchers";
+        for (int broker : Setup.BROKERS) {
+            if (setup.runsKafka(broker) && setup.brokerProtocol().equals("SSL")) {
+                operator()
+                        .pin(
+                                broker,
+                                key,
+                                Integer.parseInt(setup.brokerSettings().get(key)));
+            }
+        }
     }
 
     private void startLastingTraffic() throws InterruptedException {

@@ -1,5 +1,7 @@
 package io.regent.metadata;
 
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -24,7 +26,8 @@ public record BrokerDisks(Map<PartitionId, Long> logBytes, List<Volume> volumes)
     }
 
     public BrokerDisks {
-        logBytes = Map.copyOf(logBytes);
+        // The hashes of numbered topics lie close together, which makes the linear probing of Map.copyOf slow.
+        logBytes = Collections.unmodifiableMap(new HashMap<>(logBytes));
         volumes = List.copyOf(volumes);
     }
 

@@ -34,6 +34,7 @@ public final class ClientSettings {
     public static final ClientSettings NONE = new ClientSettings(Map.of());
 
     private static final Pattern ZOOKEEPER_KEY = Pattern.compile("(regent\\.)?zookeeper\\..*");
+    private static final Pattern STACK_TRACE = Pattern.compile("(?s)\\R\\tat .*");
     private static final String PLAINTEXT = "PLAINTEXT";
 
     private final Map<String, String> keys;
@@ -66,8 +67,21 @@ public final class ClientSettings {
             var unused = ZkSecurity.of(settings.resolved());
             return settings;
         } catch (KafkaException | IllegalArgumentException e) {
-            throw new CommandFailure("invalid settings in " + file + ": " + ExceptionText.withCauses(e), e);
+            throw new CommandFailure("invalid settings in " + file + ": " + explain(e), e);
         }
+    }
+
+    /** Rewords the failures of Kerberos and OAuth logins, whose messages hide the cause or contain a stack trace. */
+    private static String explain(RuntimeException failure) {
+        String text = ExceptionText.withCauses(failure);
+        if (text.contains("the client is being asked for a password")) {
+            return "Kerberos found no credentials; check that the keytab or the ticket cache is readable and has the principal";
+        }
+        if (text.contains("error occurred while retrieving token")) {
+            return "cannot get an OAuth token; check the JAAS options, and that "
+                    + SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL + " responds and has a trusted certificate";
+        }
+        return STACK_TRACE.matcher(text).replaceFirst("");
     }
 
     /**

@@ -3,8 +3,11 @@ package io.regent.cli.common;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,6 +85,45 @@ class ClientSettingsTest {
                 .hasMessageContaining("sasl.jaas.config")
                 .hasMessageNotContaining("hunter2")
                 .hasNoCause();
+    }
+
+    @Test
+    void aKerberosLoginWithoutAKeyPointsToTheKeytab() {
+        assertThatThrownBy(() -> read("""
+                        security.protocol=SASL_PLAINTEXT
+                        sasl.kerberos.service.name=kafka
+                        sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required \
+                        useKeyTab=true keyTab="absent" principal="alice@REGENT.TEST";
+                        """)).hasMessageContaining("the keytab");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"401, response code 401", "503, sasl.oauthbearer.token.endpoint.url"})
+    void aFailedRequestForATokenIsExplainedWithoutAStackTrace(int status, String expected) throws IOException {
+        HttpServer provider =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
+                    try (exchange) {
+                        exchange.getRequestBody().readAllBytes();
+                        exchange.sendResponseHeaders(status, -1);
+                    }
+                });
+        provider.start();
+        try {
+            assertThatThrownBy(() -> read("""
+                            security.protocol=SASL_PLAINTEXT
+                            sasl.mechanism=OAUTHBEARER
+                            sasl.login.retry.backoff.ms=1
+                            sasl.login.retry.backoff.max.ms=500
+                            sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:%d/
+                            sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler
+                            sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required \
+                            clientId="a" clientSecret="hunter2";
+                            """.formatted(provider.getAddress().getPort())))
+                    .hasMessageContaining(expected)
+                    .hasMessageNotContainingAny(".java:", "hunter2");
+        } finally {
+            provider.stop(0);
+        }
     }
 
     private ClientSettings read(String text) throws IOException {

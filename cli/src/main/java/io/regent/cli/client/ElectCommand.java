@@ -66,6 +66,9 @@ public final class ElectCommand implements Callable<Integer> {
                             .flatMap(topic -> topic.partitionMetadata().stream())
                             .toList()
                     : Selection.resolve(topics, cluster);
+            if (partitions.isEmpty()) {
+                throw new CommandFailure("the cluster has no topic that this user may describe");
+            }
             return unclean ? electUnclean(cluster, partitions) : electPreferred(cluster, partitions);
         }
     }
@@ -95,7 +98,8 @@ public final class ElectCommand implements Callable<Integer> {
         return changes.print(
                 options,
                 displaced.isEmpty()
-                        ? "Each partition has its preferred leader already."
+                        ? "Each partition" + (topics.isEmpty() ? " that this user may describe" : "")
+                                + " has its preferred leader already."
                         : "Election of the preferred leader in " + Units.number(displaced.size()) + " of "
                                 + Units.count(partitions.size(), "partition") + ":",
                 List.of());

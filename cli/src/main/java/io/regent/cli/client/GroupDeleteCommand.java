@@ -50,9 +50,7 @@ final class GroupDeleteCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (ClusterClient cluster = options.connect(timeout.get())) {
-            List<String> existing = ifExists
-                    ? names.stream().filter(Groups.names(cluster)::contains).toList()
-                    : names;
+            List<String> existing = ifExists ? Groups.existing(cluster, names) : names;
             List<GroupReport> groups = existing.isEmpty() ? List.of() : Groups.read(cluster, existing, options::warn);
             if (!ifExists) {
                 groups.forEach(this::requireOffsets);

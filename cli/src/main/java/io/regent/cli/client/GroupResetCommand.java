@@ -70,7 +70,7 @@ final class GroupResetCommand implements Callable<Integer> {
         }
         try (ClusterClient cluster = options.connect(timeout.get())) {
             Optional<GroupReport> group =
-                    topics.isEmpty() || Groups.names(cluster).contains(name)
+                    topics.isEmpty() || Groups.existing(cluster, List.of(name)).contains(name)
                             ? Optional.of(Groups.read(cluster, List.of(name), options::warn)
                                     .getFirst())
                             : Optional.empty();

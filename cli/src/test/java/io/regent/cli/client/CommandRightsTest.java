@@ -1,0 +1,188 @@
+package io.regent.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.BrokerServer;
+import io.regent.cli.common.ClientSettings;
+import io.regent.cli.operations.CommandCluster;
+import io.regent.cli.operations.CommandCluster.Result;
+import io.regent.testing.TestPorts;
+import io.regent.zk.server.InProcessServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Commands against a broker with ACLs. The user "nobody" has no rights. "viewer" may describe the cluster, the topic and the group
+ * "billing". "owner" has the rights that the manual lists for changing the topic and the group "own".
+ */
+@Tag("thorough")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class CommandRightsTest {
+    private final Clients clients = new Clients("127.0.0.1:" + TestPorts.next());
+    private Path directory;
+    private InProcessServer zooKeeper;
+    private BrokerServer broker;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        zooKeeper = InProcessServer.start(
+                TestPorts.next(), Files.createDirectory(directory.resolve("zookeeper")), 3_000, Map.of());
+        broker = BrokerServer.start(BrokerConfig.fromMap(Map.ofEntries(
+                Map.entry("broker.id", "1"),
+                Map.entry("zookeeper.connect", zooKeeper.connectString()),
+                Map.entry("log.dirs", directory.resolve("logs").toString()),
+                Map.entry("offsets.topic.num.partitions", "1"),
+                Map.entry("offsets.topic.replication.factor", "1"),
+                Map.entry("listeners", "SASL_PLAINTEXT://" + clients.bootstrap()),
+                Map.entry("security.inter.broker.protocol", "SASL_PLAINTEXT"),
+                Map.entry("sasl.enabled.mechanisms", "PLAIN"),
+                Map.entry("sasl.mechanism.inter.broker.protocol", "PLAIN"),
+                Map.entry(
+                        "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+                        login("admin") + " user_admin=pw user_nobody=pw user_viewer=pw user_owner=pw;"),
+                Map.entry("authorizer.class.name", "kafka.security.authorizer.AclAuthorizer"),
+                Map.entry("super.users", "User:admin"))));
+        await().atMost(CommandCluster.TIMEOUT)
+                .untilAsserted(() ->
+                        run("admin", "topic create orders --if-not-exists").exitsWith(0));
+        clients.produce("a\nb\nc\n", "orders" + as("admin")).exitsWith(0);
+        for (String group : List.of("billing", "hidden")) {
+            run("admin", "group reset " + group + " -t orders --to 0 --execute").exitsWith(0);
+        }
+        grantRights();
+    }
+
+    private void grantRights() throws Exception {
+        List<AclBinding> acls = List.of(
+                allow("viewer", AclOperation.DESCRIBE, ResourceType.CLUSTER, "kafka-cluster"),
+                allow("viewer", AclOperation.DESCRIBE, ResourceType.TOPIC, "orders"),
+                allow("viewer", AclOperation.DESCRIBE, ResourceType.GROUP, "billing"),
+                allow("owner", AclOperation.READ, ResourceType.TOPIC, "orders"),
+                allow("owner", AclOperation.DELETE, ResourceType.TOPIC, "orders"),
+                allow("owner", AclOperation.ALTER, ResourceType.TOPIC, "orders"),
+                allow("owner", AclOperation.ALTER_CONFIGS, ResourceType.TOPIC, "orders"),
+                allow("owner", AclOperation.READ, ResourceType.GROUP, "own"),
+                allow("owner", AclOperation.DELETE, ResourceType.GROUP, "own"));
+        try (Admin admin = Admin.create(Map.<String, Object>copyOf(
+                ClientSettings.read(settings("admin")).kafka()))) {
+            admin.createAcls(acls).all().get();
+            await().atMost(CommandCluster.TIMEOUT)
+                    .until(() -> admin.describeAcls(AclBindingFilter.ANY)
+                            .values()
+                            .get()
+                            .containsAll(acls));
+        }
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        broker.kill();
+        zooKeeper.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "nobody, group describe hidden",
+        "nobody, group reset hidden --to end",
+        "nobody, group delete hidden --if-exists --execute",
+        "owner, group reset hidden -t orders --to end",
+        "viewer, group delete hidden --if-exists --execute"
+    })
+    void aHiddenGroupIsReportedAsDeniedAndNotAsAbsent(String user, String words) throws IOException {
+        assertThat(run(user, words).exitsWith(1).err()).contains("group hidden: Group authorization failed");
+    }
+
+    @Test
+    void theListLeavesOutGroupsThatTheUserMayListButNotDescribe() throws IOException {
+        Result listed = run("viewer", "group list").exitsWith(0);
+        assertThat(listed.out()).contains("billing").doesNotContain("hidden");
+        assertThat(listed.err()).contains("leaving out 1 group");
+    }
+
+    @Test
+    void anElectionClaimsNothingAboutHiddenTopics() throws IOException {
+        assertThat(run("nobody", "replicas elect --execute").exitsWith(1).err())
+                .contains("no topic that this user may describe");
+        assertThat(run("viewer", "replicas elect").exitsWith(0).out()).contains("that this user may describe");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "group reset billing --to end, Group authorization failed",
+        "group delete billing, Group authorization failed",
+        "group delete billing -t orders, Group authorization failed",
+        "topic alter orders -p 9, needs ALTER",
+        "topic trim orders --before end, Topic authorization failed"
+    })
+    void aDeniedChangeFailsWithItsReason(String words, String reason) throws IOException {
+        assertThat(run("viewer", words + " --execute").exitsWith(1).err()).contains(reason);
+    }
+
+    @Test
+    void theRightsInTheManualAreEnough() throws IOException {
+        assertThat(clients.consume("orders --from 1h --until 2" + as("owner"))
+                        .exitsWith(0)
+                        .out())
+                .isEqualTo("a\nb\n");
+        assertThat(executeAsOwner("group delete own --if-exists")).contains("There is no group own");
+        assertThat(executeAsOwner("group reset own -t orders --to 1")).contains("The group is new");
+        assertThat(executeAsOwner("group delete own")).contains("Deleted group own with 1");
+        assertThat(executeAsOwner("topic trim orders --before 1")).contains("trimmed");
+        assertThat(executeAsOwner("topic alter orders -p 2 -c retention.ms=9d")).contains("Altered");
+    }
+
+    private String executeAsOwner(String words) throws IOException {
+        return run("owner", words + " --execute").exitsWith(0).out();
+    }
+
+    private Result run(String user, String words) throws IOException {
+        return clients.run(words + as(user));
+    }
+
+    private String as(String user) throws IOException {
+        return " --command-config " + settings(user);
+    }
+
+    private Path settings(String user) throws IOException {
+        return Files.writeString(directory.resolve(user), """
+                bootstrap.servers=%s
+                security.protocol=SASL_PLAINTEXT
+                sasl.mechanism=PLAIN
+                sasl.jaas.config=%s;
+                """.formatted(clients.bootstrap(), login(user)));
+    }
+
+    private static String login(String user) {
+        return PlainLoginModule.class.getName() + " required username=" + user + " password=pw";
+    }
+
+    private static AclBinding allow(String user, AclOperation operation, ResourceType type, String name) {
+        return new AclBinding(
+                new ResourcePattern(type, name, PatternType.LITERAL),
+                new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
+    }
+}

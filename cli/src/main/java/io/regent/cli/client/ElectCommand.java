@@ -67,7 +67,7 @@ public final class ElectCommand implements Callable<Integer> {
                             .toList()
                     : Selection.resolve(topics, cluster);
             if (partitions.isEmpty()) {
-                throw new CommandFailure("the cluster has no topic that this user may describe");
+                options.warn("the cluster has no topic that this user may describe");
             }
             return unclean ? electUnclean(cluster, partitions) : electPreferred(cluster, partitions);
         }

@@ -125,7 +125,7 @@ class CommandRightsTest {
 
     @Test
     void anElectionClaimsNothingAboutHiddenTopics() throws IOException {
-        assertThat(run("nobody", "replicas elect --execute").exitsWith(1).err())
+        assertThat(run("nobody", "replicas elect --execute").exitsWith(0).err())
                 .contains("no topic that this user may describe");
         assertThat(run("viewer", "replicas elect").exitsWith(0).out()).contains("that this user may describe");
     }

@@ -46,8 +46,9 @@ public final class PartitionReader {
             requireFollower(params.replicaId, wanted);
         }
         // Read the offsets before the records, so that a concurrent append does not make the follower appear to lag.
-        long highWatermark = log.highWatermark();
+        // The log start comes first, since a follower of Kafka's fails if it exceeds the high watermark.
         long logStart = log.logStartOffset();
+        long highWatermark = log.highWatermark();
         long logEnd = log.logEndOffset();
         long lastStable = log.lastStableOffset();
         Optional<FetchResponseData.EpochEndOffset> diverging = mayDiverge(wanted, logStart, logEnd)

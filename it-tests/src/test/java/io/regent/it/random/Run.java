@@ -60,14 +60,14 @@ public final class Run implements AutoCloseable {
     }
 
     /**
-     * With TLS between brokers, Kafka 3.9.2 deadlocks if the number of its fetchers changes while a LeaderAndIsr starts or stops one:
+     * With TLS or SASL between brokers, Kafka 3.9.2 deadlocks if the number of its fetchers changes while a LeaderAndIsr starts or stops one:
      * the two take the locks of its {@code DynamicBrokerConfig} and its fetcher manager in opposite orders. A cluster without Regent
      * deadlocks too.
      */
     private void pinKafkasFetchers() throws InterruptedException {
         String key = "num.replica.fetchers";
         for (int broker : Setup.BROKERS) {
-            if (setup.runsKafka(broker) && setup.brokerProtocol().equals("SSL")) {
+            if (setup.runsKafka(broker) && !setup.brokerProtocol().equals("PLAINTEXT")) {
                 operator()
                         .pin(
                                 broker,

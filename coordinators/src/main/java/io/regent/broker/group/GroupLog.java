@@ -33,14 +33,21 @@ final class GroupLog {
     private final int electedInEpoch;
     private final OffsetsTopic partitions;
     private final Compression compression;
+    private final RuntimeMetrics metrics;
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
 
     /** @param electedInEpoch see {@link OffsetsTopic#append} */
-    GroupLog(TopicPartition partition, int electedInEpoch, OffsetsTopic partitions, Compression compression) {
+    GroupLog(
+            TopicPartition partition,
+            int electedInEpoch,
+            OffsetsTopic partitions,
+            Compression compression,
+            RuntimeMetrics metrics) {
         this.partition = partition;
         this.electedInEpoch = electedInEpoch;
         this.partitions = partitions;
         this.compression = compression;
+        this.metrics = metrics;
     }
 
     /** Appends all records in one batch, or none, and returns the offset of the first record. */
@@ -60,14 +67,12 @@ final class GroupLog {
                 producer.epoch,
                 SEQUENCE_OF_COORDINATORS,
                 records(offsets).toArray(SimpleRecord[]::new));
-        return partitions.append(partition, electedInEpoch, batch, requiredAcks, guard);
+        return appendBatch(batch, requiredAcks, guard);
     }
 
     /** Appends the marker that ends a transaction, and returns its offset. */
     long appendMarker(ProducerIdAndEpoch producer, EndTransactionMarker marker, short requiredAcks) {
-        return partitions.append(
-                partition,
-                electedInEpoch,
+        return appendBatch(
                 MemoryRecords.withEndTransactionMarker(producer.producerId, producer.epoch, marker),
                 requiredAcks,
                 VerificationGuard.SENTINEL);
@@ -105,7 +110,14 @@ final class GroupLog {
 
     private long append(List<SimpleRecord> records, byte magic, short requiredAcks) {
         MemoryRecords batch = MemoryRecords.withRecords(magic, compression, records.toArray(SimpleRecord[]::new));
-        return partitions.append(partition, electedInEpoch, batch, requiredAcks, VerificationGuard.SENTINEL);
+        return appendBatch(batch, requiredAcks, VerificationGuard.SENTINEL);
+    }
+
+    private long appendBatch(MemoryRecords batch, short requiredAcks, VerificationGuard guard) {
+        long startMs = metrics.nowMs();
+        long firstOffset = partitions.append(partition, electedInEpoch, batch, requiredAcks, guard);
+        metrics.recordAppendSince(startMs);
+        return firstOffset;
     }
 
     private List<SimpleRecord> records(List<CoordinatorRecord> changes) {

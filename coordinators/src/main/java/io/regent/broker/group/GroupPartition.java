@@ -31,7 +31,6 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorEventProcessor;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorRuntime.CoordinatorState;
 import org.apache.kafka.server.util.FutureUtils;
@@ -73,7 +72,7 @@ final class GroupPartition {
             Timer timer,
             Time time,
             GroupMetrics groupMetrics,
-            GroupCoordinatorRuntimeMetrics partitionMetrics,
+            RuntimeMetrics runtimeMetrics,
             GroupSettings settings,
             GroupContext context,
             GroupTopics topics,
@@ -282,7 +281,7 @@ final class GroupPartition {
     }
 
     private void changeState(CoordinatorState next) {
-        environment.partitionMetrics().recordPartitionStateChange(state, next);
+        environment.runtimeMetrics().recordPartitionStateChange(state, next);
         state = next;
     }
 

@@ -96,7 +96,8 @@ final class GroupWriter {
                 electedInEpoch,
                 environment.partitions(),
                 Compression.of(environment.config().offsetTopicCompressionType())
-                        .build());
+                        .build(),
+                environment.runtimeMetrics());
         this.groups = groups;
         this.snapshots = snapshots;
         this.timers = timers;
@@ -344,7 +345,11 @@ final class GroupWriter {
             }
         };
         environment.timer().add(timeout);
-        var unused = replicated.whenComplete((done, failure) -> timeout.cancel());
+        long startMs = environment.runtimeMetrics().nowMs();
+        var unused = replicated.whenComplete((done, failure) -> {
+            timeout.cancel();
+            environment.runtimeMetrics().recordReplicationWaitSince(startMs);
+        });
     }
 
     /** Called by any thread, possibly under a lock of the log. */

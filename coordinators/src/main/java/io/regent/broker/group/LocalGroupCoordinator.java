@@ -10,9 +10,11 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
@@ -26,7 +28,6 @@ import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.group.runtime.EventAccumulator;
 import org.apache.kafka.coordinator.group.runtime.MultiThreadedEventProcessor;
@@ -58,7 +59,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
     private final GroupCoordinatorConfig config;
     private final GroupRequests requests;
     private final GroupMetrics groupMetrics;
-    private final GroupCoordinatorRuntimeMetrics partitionMetrics;
+    private final RuntimeMetrics runtimeMetrics;
     private final Timer timer;
     private final MultiThreadedEventProcessor events;
     private final GroupPartition.Environment environment;
@@ -90,19 +91,17 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         this.timer = new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator"));
         this.logs = logs;
         this.config = settings.runtime();
-        this.background = Executors.newFixedThreadPool(
-                config.getInt(GroupKeys.BACKGROUND_THREADS),
-                Thread.ofPlatform().daemon().name("group-regex-resolver-", 0).factory());
         this.requests = new GroupRequests(this, this.config, context);
         this.groupMetrics = new GroupMetrics(registry, metrics);
-        this.partitionMetrics = new GroupCoordinatorRuntimeMetrics(metrics);
+        this.runtimeMetrics = new RuntimeMetrics(metrics, Time.SYSTEM);
+        this.background = newBackground(config.getInt(GroupKeys.BACKGROUND_THREADS), runtimeMetrics);
         this.events = new MultiThreadedEventProcessor(
                 new LogContext("[GroupCoordinator id=" + brokerId + "] "),
                 "group-coordinator-event-processor-",
                 threads(config),
                 Time.SYSTEM,
-                partitionMetrics,
-                new PatientEvents());
+                runtimeMetrics,
+                new PatientEvents(threads(config), runtimeMetrics));
         this.environment = new GroupPartition.Environment(
                 this.config,
                 config.getShort(REQUIRED_ACKS),
@@ -111,7 +110,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
                 timer,
                 io.regent.kafka4.common.utils.Time.SYSTEM,
                 groupMetrics,
-                partitionMetrics,
+                runtimeMetrics,
                 settings,
                 context,
                 new GroupTopics(context),
@@ -125,15 +124,38 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         /** The timeout of a poll. It is short compared with the 30 s windows of the idle metric. */
         private static final long WAIT_MS = 3_000;
 
+        private final int threads;
+        private final RuntimeMetrics metrics;
+
+        PatientEvents(int threads, RuntimeMetrics metrics) {
+            this.threads = threads;
+            this.metrics = metrics;
+        }
+
         @Override
         public CoordinatorEvent poll(long timeout, TimeUnit unit) {
-            return super.poll(timeout == 0 ? 0 : WAIT_MS, TimeUnit.MILLISECONDS);
+            long startMs = metrics.nowMs();
+            CoordinatorEvent event = super.poll(timeout == 0 ? 0 : WAIT_MS, TimeUnit.MILLISECONDS);
+            metrics.recordIdleSince(startMs, threads);
+            return event;
         }
     }
 
     private static int threads(AbstractConfig config) {
         String key = GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_THREADS_CONFIG;
         return config.originals().containsKey(key) ? config.getInt(key) : DEFAULT_THREADS;
+    }
+
+    private static ExecutorService newBackground(int threads, RuntimeMetrics metrics) {
+        ThreadFactory factory =
+                Thread.ofPlatform().daemon().name("group-regex-resolver-", 0).factory();
+        return new ThreadPoolExecutor(
+                threads, threads, 0, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), factory) {
+            @Override
+            public void execute(Runnable task) {
+                super.execute(metrics.timedInBackground(task, threads));
+            }
+        };
     }
 
     private static ScheduledThreadPoolExecutor newLoads() {
@@ -244,7 +266,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         try {
             long records = new GroupRecordLoader(logs, groups, config.offsetsLoadBufferSize()).load();
             long endMs = Time.SYSTEM.milliseconds();
-            partitionMetrics.recordPartitionLoadSensor(startMs, endMs);
+            runtimeMetrics.recordPartitionLoadSensor(startMs, endMs);
             LOG.info("Loaded the groups of {}: {} records in {} ms", groups.id(), records, endMs - startMs);
             groups.loaded();
         } catch (Throwable failure) {
@@ -316,7 +338,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         Utils.closeQuietly(events, "group coordinator event processor");
         // The event threads have ended and queued events are rejected, so this thread may access the groups.
         all.forEach(GroupPartition::unload);
-        Utils.closeQuietly(partitionMetrics, "group coordinator runtime metrics");
+        Utils.closeQuietly(runtimeMetrics, "group coordinator runtime metrics");
         Utils.closeQuietly(groupMetrics, "group metrics");
     }
 

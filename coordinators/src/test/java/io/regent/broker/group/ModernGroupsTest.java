@@ -137,6 +137,7 @@ class ModernGroupsTest {
 
     private List<String> metricsThatAreOne() {
         return groups.metrics.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().endsWith("-count"))
                 .filter(metric -> ((Number) metric.metricValue()).doubleValue() == 1)
                 .map(metric -> metric.metricName().name() + metric.metricName().tags())
                 .toList();

@@ -50,7 +50,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
-import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorEvent;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorEventProcessor;
 import org.apache.kafka.server.util.timer.Timer;
@@ -68,7 +67,7 @@ final class SteppedGroups implements AutoCloseable {
     private static final long CLEAN_UP_MS = 12_345;
 
     final FakeTime time = new FakeTime(1_700_000_000_000L);
-    final Metrics metrics = new Metrics();
+    final Metrics metrics = new Metrics(time);
     final LoggedPartitions partitions;
     final FakeTopics topics = new FakeTopics();
     final GroupMemory.Budget budget = new GroupMemory.Budget(1_000_000, new AtomicLong());
@@ -107,7 +106,7 @@ final class SteppedGroups implements AutoCloseable {
                 new Timeouts(),
                 new Clock(),
                 new GroupMetrics(new MetricsRegistry(), metrics),
-                new GroupCoordinatorRuntimeMetrics(metrics),
+                new RuntimeMetrics(metrics, time),
                 groupSettings,
                 topics,
                 new GroupTopics(topics),
@@ -159,7 +158,8 @@ final class SteppedGroups implements AutoCloseable {
 
     /** Writes records that the groups in memory do not get, as another coordinator does. */
     void write(CoordinatorRecord... records) {
-        new GroupLog(ID, epoch, partitions, Compression.NONE).append(List.of(records), (short) 1);
+        new GroupLog(ID, epoch, partitions, Compression.NONE, environment.runtimeMetrics())
+                .append(List.of(records), (short) 1);
     }
 
     void replicate() {

@@ -12,8 +12,9 @@ COORDINATOR_MOVES = {
     KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
     KafkaError._WAIT_COORD,
     KafkaError._TRANSPORT,
-    # librdkafka times a heartbeat out after one heartbeat interval, which the tests shorten to 300 ms. It then closes the
-    # connection and fails all requests on it with this code, also a commit that is still waiting for its replication.
+    # librdkafka times a heartbeat out after one heartbeat interval, which the tests shorten to 300 ms, even if it is queued
+    # behind a commit that waits for replication. It then closes the connection. The commit fails with this code if it has
+    # used up its two retries. Apache Kafka 4.4 gives the same error while a follower of __consumer_offsets is paused.
     KafkaError._TIMED_OUT,
 }
 

@@ -251,7 +251,10 @@ class RequestRightsTest {
                         eachNeeds(onGroups(DELETE), ApiKeys.DELETE_GROUPS),
                         eachNeeds(onId(WRITE), ApiKeys.INIT_PRODUCER_ID, ApiKeys.END_TXN),
                         eachNeeds(onId(DESCRIBE), ApiKeys.DESCRIBE_TRANSACTIONS),
-                        eachNeeds(onCluster(DESCRIBE_CONFIGS), ApiKeys.DESCRIBE_CLIENT_QUOTAS),
+                        eachNeeds(
+                                onCluster(DESCRIBE_CONFIGS),
+                                ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+                                Kafka4Api.LIST_CONFIG_RESOURCES.routingKey()),
                         eachNeeds(onCluster(ALTER_CONFIGS), ApiKeys.ALTER_CLIENT_QUOTAS),
                         eachNeeds(
                                 onCluster(DESCRIBE),

@@ -6,6 +6,7 @@ import io.regent.broker.api.config.ClientQuotasHandler;
 import io.regent.broker.api.config.ConfigAlterations;
 import io.regent.broker.api.config.ConfigEntries;
 import io.regent.broker.api.config.DescribeConfigsHandler;
+import io.regent.broker.api.config.ListConfigResourcesHandler;
 import io.regent.broker.api.config.LoggerAlterations;
 import io.regent.broker.api.config.ScramCredentialsHandler;
 import io.regent.broker.api.config.TopicConfigs;
@@ -65,6 +66,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.plugin.Policies;
+import io.regent.broker.protocol.Kafka4Api;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.security.token.DelegationTokens;
 import io.regent.broker.txn.TransactionRequests;
@@ -255,6 +257,10 @@ public final class BrokerApis implements AutoCloseable {
                         ApiKeys.DESCRIBE_CONFIGS,
                         Rule.IN_HANDLER,
                         new DescribeConfigsHandler(identity.brokerId(), metadata, remote.configs(), entries, loggers))
+                .register(
+                        Kafka4Api.LIST_CONFIG_RESOURCES.routingKey(),
+                        Rule.onCluster(AclOperation.DESCRIBE_CONFIGS),
+                        new ListConfigResourcesHandler(metadata, remote.configs()))
                 .register(
                         ApiKeys.ALTER_REPLICA_LOG_DIRS,
                         Rule.onCluster(AclOperation.ALTER),

@@ -4,6 +4,8 @@ import io.regent.broker.protocol.Kafka4Api;
 import io.regent.kafka4.common.message.ConsumerGroupDescribeRequestData;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatResponseData;
+import io.regent.kafka4.common.message.ListConfigResourcesRequestData;
+import io.regent.kafka4.common.message.ListConfigResourcesResponseData;
 import io.regent.kafka4.common.message.ShareGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.ShareGroupHeartbeatResponseData;
 import io.regent.kafka4.common.message.StreamsGroupDescribeRequestData;
@@ -37,6 +39,7 @@ public final class Kafka4Request extends AbstractRequest {
         ApiMessage message = switch (api) {
             case CONSUMER_GROUP_HEARTBEAT -> new ConsumerGroupHeartbeatRequestData();
             case CONSUMER_GROUP_DESCRIBE -> new ConsumerGroupDescribeRequestData();
+            case LIST_CONFIG_RESOURCES -> new ListConfigResourcesRequestData();
             case SHARE_GROUP_HEARTBEAT -> new ShareGroupHeartbeatRequestData();
             case STREAMS_GROUP_HEARTBEAT -> new StreamsGroupHeartbeatRequestData();
             case STREAMS_GROUP_DESCRIBE -> new StreamsGroupDescribeRequestData();
@@ -61,6 +64,7 @@ public final class Kafka4Request extends AbstractRequest {
                 List.of(message(ConsumerGroupHeartbeatRequestData.class).groupId());
             case CONSUMER_GROUP_DESCRIBE ->
                 message(ConsumerGroupDescribeRequestData.class).groupIds();
+            case LIST_CONFIG_RESOURCES -> List.of();
             case SHARE_GROUP_HEARTBEAT ->
                 List.of(message(ShareGroupHeartbeatRequestData.class).groupId());
             case STREAMS_GROUP_HEARTBEAT ->
@@ -68,6 +72,11 @@ public final class Kafka4Request extends AbstractRequest {
             case STREAMS_GROUP_DESCRIBE ->
                 message(StreamsGroupDescribeRequestData.class).groupIds();
         };
+    }
+
+    /** The types that a ListConfigResources request names. */
+    public List<Byte> resourceTypes() {
+        return message(ListConfigResourcesRequestData.class).resourceTypes();
     }
 
     <T extends ApiMessage> T message(Class<T> type) {
@@ -82,6 +91,8 @@ public final class Kafka4Request extends AbstractRequest {
                 Kafka4Response.of(new ConsumerGroupHeartbeatResponseData()
                         .setErrorCode(error.code())
                         .setErrorMessage(error.message()));
+            case LIST_CONFIG_RESOURCES ->
+                Kafka4Response.of(new ListConfigResourcesResponseData().setErrorCode(error.code()));
             case SHARE_GROUP_HEARTBEAT ->
                 Kafka4Response.of(new ShareGroupHeartbeatResponseData()
                         .setErrorCode(error.code())

@@ -2,6 +2,8 @@ package io.regent.broker.group;
 
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatResponseData;
+import io.regent.kafka4.common.message.ListConfigResourcesResponseData;
+import io.regent.kafka4.common.message.ListConfigResourcesResponseData.ConfigResource;
 import io.regent.kafka4.common.message.ResponseHeaderData;
 import io.regent.kafka4.common.message.ShareGroupHeartbeatResponseData;
 import io.regent.kafka4.common.message.StreamsGroupHeartbeatResponseData;
@@ -10,6 +12,7 @@ import io.regent.kafka4.common.protocol.ByteBufferAccessor;
 import io.regent.kafka4.common.protocol.Errors;
 import io.regent.kafka4.common.protocol.ObjectSerializationCache;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -45,6 +48,18 @@ public final class Kafka4Response extends AbstractResponse {
 
     static Kafka4Response of(ShareGroupHeartbeatResponseData heartbeat) {
         return new Kafka4Response(heartbeat, List.of(heartbeat.errorCode()), heartbeat::setThrottleTimeMs);
+    }
+
+    static Kafka4Response of(ListConfigResourcesResponseData listing) {
+        return new Kafka4Response(listing, List.of(listing.errorCode()), listing::setThrottleTimeMs);
+    }
+
+    /** The response to ListConfigResources. */
+    public static Kafka4Response ofConfigResources(Map<Byte, Collection<String>> namesByType) {
+        ListConfigResourcesResponseData listing = new ListConfigResourcesResponseData();
+        namesByType.forEach((type, names) -> names.forEach(name -> listing.configResources()
+                .add(new ConfigResource().setResourceType(type).setResourceName(name))));
+        return of(listing);
     }
 
     /** The whole frame: its size, the header and the body. */

@@ -3,6 +3,7 @@ package io.regent.broker.group;
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.kafka4.common.message.ConsumerGroupDescribeRequestData;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
+import io.regent.kafka4.common.message.ListConfigResourcesRequestData;
 import io.regent.kafka4.common.message.ShareGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.StreamsGroupDescribeRequestData;
 import io.regent.kafka4.common.message.StreamsGroupHeartbeatRequestData;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.protocol.types.Type;
 public final class Kafka4Schemas {
     private static final Map<String, Type> PRIMITIVES = Stream.<Type>of(
                     Type.BOOLEAN,
+                    Type.INT8,
                     Type.INT16,
                     Type.UINT16,
                     Type.INT32,
@@ -43,6 +45,7 @@ public final class Kafka4Schemas {
         var versions = switch (api) {
             case CONSUMER_GROUP_HEARTBEAT -> ConsumerGroupHeartbeatRequestData.SCHEMAS;
             case CONSUMER_GROUP_DESCRIBE -> ConsumerGroupDescribeRequestData.SCHEMAS;
+            case LIST_CONFIG_RESOURCES -> ListConfigResourcesRequestData.SCHEMAS;
             case SHARE_GROUP_HEARTBEAT -> ShareGroupHeartbeatRequestData.SCHEMAS;
             case STREAMS_GROUP_HEARTBEAT -> StreamsGroupHeartbeatRequestData.SCHEMAS;
             case STREAMS_GROUP_DESCRIBE -> StreamsGroupDescribeRequestData.SCHEMAS;

@@ -15,12 +15,14 @@ import org.apache.kafka.common.requests.RequestHeader;
  * The requests that Kafka 4's classes parse, because Kafka 3.9 lacks their api keys or their latest versions.
  *
  * <p>Kafka 3.9's {@link ApiKeys} is an enum that the server, the router and third-party authorizers all rely on. So
- * inside the broker each of these requests has a {@linkplain #routingKey routing key}, which is the key of the
- * corresponding request for consumer groups. Metrics and logs show the real name.
+ * inside the broker each of these requests has a {@linkplain #routingKey routing key}, which is its own key or
+ * that of the corresponding request for consumer groups. Metrics and logs show the real name.
  */
 public enum Kafka4Api {
     CONSUMER_GROUP_HEARTBEAT(68, "ConsumerGroupHeartbeat", 0, 1, ApiKeys.CONSUMER_GROUP_HEARTBEAT),
     CONSUMER_GROUP_DESCRIBE(69, "ConsumerGroupDescribe", 0, 1, ApiKeys.CONSUMER_GROUP_DESCRIBE),
+    /** Kafka 3.9 knows version 0 under another name, and serves it only with KRaft. */
+    LIST_CONFIG_RESOURCES(74, "ListConfigResources", 0, 1, ApiKeys.LIST_CLIENT_METRICS_RESOURCES),
     /**
      * Share groups are not supported. This request is served only to refuse it, since some clients wait forever unless
      * a broker lists its key.

@@ -18,6 +18,7 @@ record Kafka4Api(ApiKeys key) implements Api {
     private static final List<ApiKeys> SERVED = List.of(
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
             ApiKeys.CONSUMER_GROUP_DESCRIBE,
+            ApiKeys.LIST_CONFIG_RESOURCES,
             ApiKeys.STREAMS_GROUP_HEARTBEAT,
             ApiKeys.STREAMS_GROUP_DESCRIBE);
 

@@ -17,6 +17,10 @@ enum ResourceKind {
         this.id = id;
     }
 
+    byte id() {
+        return (byte) id;
+    }
+
     static ResourceKind of(byte id) {
         return Stream.of(values()).filter(kind -> kind.id == id).findFirst().orElse(UNKNOWN);
     }

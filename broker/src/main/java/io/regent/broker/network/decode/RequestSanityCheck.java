@@ -103,7 +103,9 @@ public final class RequestSanityCheck {
         short apiKey = in.getShort();
         short version = in.getShort();
         Optional<ApiKeys> key = Kafka4Api.routingKeyOf(apiKey);
-        if (key.isEmpty() || !key.get().inScope(ApiMessageType.ListenerType.ZK_BROKER)) {
+        if (key.isEmpty()
+                || (!key.get().inScope(ApiMessageType.ListenerType.ZK_BROKER)
+                        && Kafka4Api.forId(apiKey).isEmpty())) {
             throw new InvalidRequestException("api key " + apiKey + " is not served");
         }
         if (key.get().requestHeaderVersion(version) < FIRST_HEADER_WITH_TAGS) {

@@ -7,6 +7,7 @@ import io.regent.broker.protocol.Kafka4Api;
 import io.regent.kafka4.common.message.ApiMessageType;
 import io.regent.kafka4.common.message.ConsumerGroupDescribeRequestData;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
+import io.regent.kafka4.common.message.ListConfigResourcesRequestData;
 import io.regent.kafka4.common.message.RequestHeaderData;
 import io.regent.kafka4.common.message.ShareGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.StreamsGroupDescribeRequestData;
@@ -57,6 +58,7 @@ class Kafka4LimitsTest {
         List<String> names = Collections.nCopies(MAX_ENTRIES, "");
         for (ApiMessage request : List.of(
                 withSources(MAX_ENTRIES),
+                new ListConfigResourcesRequestData().setResourceTypes(Collections.nCopies(MAX_ENTRIES, (byte) 2)),
                 new StreamsGroupDescribeRequestData().setGroupIds(names),
                 new ConsumerGroupDescribeRequestData().setGroupIds(names),
                 new ConsumerGroupHeartbeatRequestData().setSubscribedTopicNames(names),

@@ -28,7 +28,8 @@ final class SensorMetrics {
                         ? "kafka_server_quota_" + name.name()
                         : "kafka_server_" + name.group() + "_" + name.name();
                 out.add(
-                        BeanName.metric(full),
+                        // promtool objects to "ms" as a word of its own.
+                        BeanName.metric(full.replace("-time-ms-", "-timems-")),
                         // Any suffix may occur, and the kind of a value is not known.
                         MetricType.UNTYPED,
                         help(name),

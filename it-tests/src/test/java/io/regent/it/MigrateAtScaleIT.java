@@ -34,10 +34,6 @@ class MigrateAtScaleIT {
     private static final int BROKER = 4;
     private static final int CONTROLLER = 3001;
 
-    /** With the 512 MB of a local cluster, ZooKeeper would mostly collect garbage. */
-    private static final List<String> ZOOKEEPER_JVM =
-            List.of("-Xms2g", "-Xmx2g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-
     private final Catalog catalog = new Catalog(BROKERS, PARTITIONS);
 
     @TempDir
@@ -52,7 +48,7 @@ class MigrateAtScaleIT {
     @Test
     void exportAndApplyShowProgressAndTakeUnderAMinuteAndKafkasControllerLoadsTheResult() throws Exception {
         catalog.addAll(PARTITIONS, PARTITIONS_PER_TOPIC);
-        cluster = ItCluster.startZooKeeperFor(BROKERS, Map.of(), new RegentLauncher(List.of(), ZOOKEEPER_JVM));
+        cluster = ItCluster.startZooKeeperFor(BROKERS, Map.of(), new RegentLauncher());
         try (ZooKeeperView zooKeeper = cluster.zooKeeper()) {
             ZooKeeperFiller filler = new ZooKeeperFiller(catalog, zooKeeper.curator());
             filler.createCluster();

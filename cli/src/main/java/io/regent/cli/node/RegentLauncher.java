@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  */
 public final class RegentLauncher implements NodeLauncher {
     private static final List<String> ZOOKEEPER_JVM =
-            BrokerJvm.with(BrokerJvm.QUICK_COMPILER_ONLY, "-Xms32m", "-Xmx512m", "-XX:+UseSerialGC");
+            BrokerJvm.with(BrokerJvm.QUICK_COMPILER_ONLY, "-Xms32m", "-Xmx1g", "-XX:+UseSerialGC");
 
     private final List<String> brokerJvm;
     private final List<String> zooKeeperJvm;

@@ -48,6 +48,11 @@ class MigrateUndoIT {
         cluster.shutDown(KAFKA);
         cluster.shutDown(REGENT);
         Map<Path, Integer> files = logDirContents();
+        // Regent keeps its lock files when it stops. Undo deletes all lock files, as Kafka does when it stops.
+        cluster.local()
+                .files()
+                .logDirs(NodeName.broker(REGENT))
+                .forEach(logDir -> files.remove(logDir.resolve(".lock")));
         Map<String, Long> znodes = znodeChanges();
         OneStop migration = new OneStop(cluster, directory, List.of(), List.of(REGENT));
         migration.export().succeeded();
@@ -107,8 +112,7 @@ class MigrateUndoIT {
                 .flatMap(broker -> cluster.local().files().logDirs(broker).stream())
                 .toList()) {
             try (Stream<Path> paths = Files.walk(logDir)) {
-                // A killed process leaves its empty lock file, which the next one reuses.
-                for (Path path : paths.filter(each -> !each.endsWith(".lock")).toList()) {
+                for (Path path : paths.toList()) {
                     hashes.put(path, Files.isDirectory(path) ? 0 : Arrays.hashCode(Files.readAllBytes(path)));
                 }
             }

@@ -77,6 +77,7 @@ final class ApplyCommand extends StepCommand {
                 return report.refuse(output);
             }
             output.note("Preparing " + Joiner.on(", ").join(node.directories()));
+            locks.deleteAllOnClose();
             for (NodeDirectories.Step step : directories.applySteps(export, target, properties)) {
                 step.run();
             }

@@ -5,6 +5,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.server.util.FileLock;
 
@@ -13,6 +14,7 @@ final class DirectoryLocks implements AutoCloseable {
     static final String FILE_NAME = ".lock";
 
     private final Closer held = Closer.create();
+    private final List<Path> found = new ArrayList<>();
 
     /** Skips directories that are missing or not writable, which other checks report. A lock file that is created here is deleted again. */
     void take(List<Path> directories, StepReport report) throws IOException {
@@ -26,10 +28,24 @@ final class DirectoryLocks implements AutoCloseable {
             held.register(lock::unlockAndClose);
             if (!lock.tryLock()) {
                 report.add(Problem.DIRECTORY_IN_USE, directory);
-            } else if (!existed) {
-                held.register(() -> Files.deleteIfExists(file.toPath()));
+            } else if (existed) {
+                found.add(file.toPath());
+            } else {
+                deleteOnClose(file.toPath());
             }
         }
+    }
+
+    /**
+     * Makes {@link #close} also delete the lock files that existed before, as Kafka does when it stops. An interrupted
+     * step may have left them, and if root ran that step, the broker could not open them.
+     */
+    void deleteAllOnClose() {
+        found.forEach(this::deleteOnClose);
+    }
+
+    private void deleteOnClose(Path file) {
+        held.register(() -> Files.deleteIfExists(file));
     }
 
     @Override

@@ -22,6 +22,7 @@ final class UndoCommand extends StepCommand {
             if (report.hasErrors()) {
                 return report.refuse(output);
             }
+            locks.deleteAllOnClose();
             for (NodeDirectories.Step step : directories.undoSteps()) {
                 step.run();
             }

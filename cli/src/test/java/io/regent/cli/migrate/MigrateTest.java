@@ -1,28 +1,37 @@
 package io.regent.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.log.directory.DirectoryIdentity;
 import io.regent.broker.security.token.Token;
 import io.regent.broker.security.token.TokenLayout;
+import io.regent.cli.Main;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.migrate.NodeDirectories.Step;
+import io.regent.cli.operations.CommandCluster;
 import io.regent.common.ScramCredentials;
 import io.regent.metadata.Feature;
 import io.regent.metadata.FinalizedFeatures;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.ProducerIdBlock;
 import io.regent.metadata.znode.AclZnode;
+import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.DelegationTokenZnode;
 import io.regent.metadata.znode.FeatureZnode;
 import io.regent.metadata.znode.GroupConfigZnode;
+import io.regent.metadata.znode.KnownBrokersZnode;
+import io.regent.metadata.znode.LeaderClaimsZnode;
 import io.regent.metadata.znode.PlanZnodes;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.testing.TestPorts;
 import io.regent.zk.client.Curators;
 import io.regent.zk.server.InProcessServer;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,18 +42,26 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.ProducerIdsRecord;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -230,6 +247,7 @@ class MigrateTest {
             node-registered         | /controller | {'version':1,'brokerid':7,'timestamp':'1'}
             node-registered         | /brokers/ids/2 | {'version':1,'host':'127.0.0.1','port':1,'jmx_port':-1,'timestamp':'1'}
             kraft-migration         | /migration | {}
+            kraft-migration,node-registered | /controller | {'version':2,'brokerid':7,'timestamp':'1','kraftControllerEpoch':1}
             deletion-pending        | /admin/delete_topics/orders | ""
             reassignment-running    | /admin/reassign_partitions | {'version':1,'partitions':[{'topic':'orders','partition':0,'replicas':[3]}]}
             reassignment-running    | /brokers/topics/orders | {'version':3,'topic_id':'q1Sh-9_ISia_zwGINzRvyQ','partitions':{'0':[2,1]},'adding_replicas':{'0':[2]}}
@@ -243,9 +261,9 @@ class MigrateTest {
             znode-unreadable        | /kafka-acl/Topic/orders | {
             znode-unreadable        | /latest_producer_id_block | {
             """)
-    void exportRefuses(String code, String znode, String content) throws Exception {
+    void exportRefuses(String codes, String znode, String content) throws Exception {
         cluster.znode(znode, content);
-        cluster.refuses(EXPORT, code);
+        cluster.refuses(EXPORT, codes.split(","));
     }
 
     @Test
@@ -264,6 +282,135 @@ class MigrateTest {
         cluster.refuses(EXPORT, "plan-open");
     }
 
+    @Test
+    void exportRefusesAReplicaThatMayHaveLostRecords() throws Exception {
+        cluster.znode(KnownBrokersZnode.PATH, KnownBrokersZnode.encode(new KnownBrokers(3, new TreeMap<>())));
+        cluster.znode(
+                LeaderClaimsZnode.PARENT + "/orders@0",
+                "{'version':2,'partitions':[{'partition':1,'partition_epoch':0,'controller_epoch':3,'doubtful':[2]}]}");
+        cluster.refuses(EXPORT, "replica-doubtful");
+    }
+
+    @Test
+    void exportRefusesAValueThatIsTooLongForKRaft() throws Exception {
+        cluster.config("brokers/1", Map.of("plugin.key", "x".repeat(Short.MAX_VALUE + 1)));
+        cluster.refuses(EXPORT, "setting-invalid");
+    }
+
+    @Test
+    void exportRefusesTwoTopicsWithOneId() throws Exception {
+        cluster.znode(
+                "/brokers/topics/twin",
+                "{'version':3,'topic_id':'" + StoppedCluster.TOPIC_ID + "','partitions':{'0':[2]}}");
+        cluster.znode(
+                "/brokers/topics/twin/partitions/0/state",
+                "{'version':1,'controller_epoch':3,'leader':2,'leader_epoch':0,'isr':[2]}");
+        cluster.refuses(EXPORT, "znode-unreadable");
+    }
+
+    /** The command announces the ZooKeeper of the ACLs in the middle of its reads, and the test writes at that moment. */
+    @Test
+    void exportRefusesAClusterThatChangesWhileItIsRead() {
+        StringWriter printed = new StringWriter();
+        PrintWriter out = new PrintWriter(printed) {
+            @Override
+            public void println(String line) {
+                super.println(line);
+                if (line.equals("Reading ZooKeeper at " + server.connectString())) {
+                    assertThatNoException().isThrownBy(() -> cluster.znode("/controller_epoch", "4"));
+                }
+            }
+        };
+        String command = cluster.command(EXPORT + " --override authorizer.zookeeper.url=" + server.connectString());
+
+        assertThat(Main.run(command.split(" "), out, out)).isOne();
+
+        assertThat(printed.toString()).contains("cluster-changing");
+        assertThat(cluster.path("export")).doesNotExist();
+    }
+
+    @Test
+    void applyRefusesARegisteredNodeAndAnotherClustersZooKeeper() throws Exception {
+        export();
+        cluster.znode("/controller", "{'version':1,'brokerid':7,'timestamp':'1'}");
+        cluster.refuses(APPLY, "node-registered");
+
+        cluster.deleteZnode("/controller");
+        cluster.znode(ClusterIdZnode.PATH, ClusterIdZnode.encode("other"));
+        cluster.refuses(APPLY, "other-cluster");
+
+        cluster.deleteZnode(ClusterIdZnode.PATH);
+        cluster.fails(APPLY, "there is no cluster in ZooKeeper");
+    }
+
+    @Test
+    void verifyRefusesAnotherClusterAndBrokersInZooKeeperMode(@TempDir Path directory) throws Exception {
+        try (CommandCluster running = new CommandCluster(directory, 1)) {
+            DescribeClusterResult described = running.admin().describeCluster();
+            String verify = "verify --export ~/export --bootstrap-server 127.0.0.1:"
+                    + described.nodes().get().iterator().next().port();
+            export();
+            cluster.refuses(verify, "other-cluster");
+
+            Files.delete(cluster.path("export"));
+            cluster.znode(
+                    ClusterIdZnode.PATH,
+                    ClusterIdZnode.encode(described.clusterId().get()));
+            export();
+            cluster.refuses(verify, "not-kraft");
+        }
+    }
+
+    @Test
+    void unusableArgumentsAndFilesAreNamed() throws Exception {
+        export();
+        cluster.fails(APPLY + " --controller 9", "--controller needs --metadata-dir");
+        cluster.fails(APPLY + " --set node.id=5", "--set cannot change node.id");
+        cluster.fails(APPLY + " --override process.roles=broker", "from before the migration");
+        cluster.fails(APPLY + " --override zookeeper.connect=", "from before the migration");
+        cluster.fails(APPLY + " --override log.dirs=,", "log.dirs is empty");
+        cluster.fails(APPLY.replace("~/new", "~/a"), "is not a regular file");
+        cluster.fails(APPLY.replace("~/new", "~/missing/new"), "is not a writable directory");
+
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(cluster.path("export")))) {
+            zip.putNextEntry(new ZipEntry("export.json"));
+            zip.write(Utils.utf8("{\"format\":2}"));
+        }
+        cluster.fails(APPLY, "another version of Regent");
+
+        cluster.file("a/" + DirectoryIdentity.MIGRATION_JOURNAL, "{");
+        cluster.fails("undo ~/old", "cannot be parsed");
+    }
+
+    @Test
+    void checkWarnsOfRisksWithoutRefusing() throws Exception {
+        cluster.znode("/controller", "{'version':1,'brokerid':1,'timestamp':'1'}");
+        cluster.znode("/consumers/old", "");
+        cluster.config("topics/orders", Map.of("unclean.leader.election.enable", "true"));
+        Files.write(
+                cluster.path("b/orders-0/00000000000000000000.log"),
+                Utils.toArray(MemoryRecords.withRecords(
+                                RecordBatch.MAGIC_VALUE_V1, Compression.NONE, new SimpleRecord(new byte[1]))
+                        .buffer()));
+
+        assertThat(cluster.run("check ~/old --set sasl.oauthbearer.jwks.endpoint.url=file:~/keys")
+                        .exitsWith(0)
+                        .out())
+                .contains("under-replicated", "not-migrated", "unclean-election", "old-record-format", "oauth-url");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {APPLY, "undo ~/old"})
+    void theLockFileOfAnInterruptedStepIsDeletedUnlessTheNextOneRefuses(String step) throws Exception {
+        export();
+        cluster.file("b/.lock", "");
+        cluster.refuses(step + " --override broker.id=2", "wrong-host");
+
+        cluster.run(step).exitsWith(0);
+
+        assertThat(cluster.files().keySet()).noneMatch(file -> file.endsWith(".lock"));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             unclean-shutdown   | b/.kafka_cleanshutdown |
@@ -278,6 +425,9 @@ class MigrateTest {
             log-ahead          | b/orders-0/leader-epoch-checkpoint | 0;1;7 0
             log-unreadable     | b/orders-0/leader-epoch-checkpoint | 0;2;5 0
             log-unreadable     | b/orders-0/00000000000000000001.log | this is no record batch
+            log-unreadable     | b/orders-0/copy.log | x
+            log-unreadable     | b/orders-0/partition.metadata | x
+            log-unreadable     | b/orders-0/partition.metadata | version: 0;topic_id: x
             log-unreadable     | a/orders-0/file | x
             log-unreadable     | a/regent-zookeeper/file | x
             directory-unusable | b/__cluster_metadata-0/quorum-state | x
@@ -300,6 +450,7 @@ class MigrateTest {
             cluster.refuses(APPLY + " --metadata-dir ~/c --controller " + id, "wrong-host");
         }
         cluster.refuses(APPLY + " --metadata-dir ~/a --controller 9", "directory-unusable");
+        cluster.refuses(APPLY + " --metadata-dir ~/a/inside", "directory-unusable");
 
         cluster.run(APPLY + " --metadata-dir ~/c --controller 9").exitsWith(0);
         assertThat(cluster.path("c/meta.properties")).content().contains("node.id=9", "version=1", StoppedCluster.ID);
@@ -392,6 +543,7 @@ class MigrateTest {
         try (DirectoryLocks broker = new DirectoryLocks()) {
             broker.take(List.of(cluster.path("b")), new StepReport());
             cluster.refuses(APPLY, "directory-in-use");
+            cluster.refuses("undo ~/old", "directory-in-use");
             assertThat(cluster.run("check ~/old").exitsWith(0).out())
                     .contains("zookeeper.connect", "log.message.timestamp.after.max.ms");
             cluster.file("a/gone-0/file", "");

@@ -104,16 +104,27 @@ final class StoppedCluster {
 
     /** Runs {@code regent migrate}; a tilde stands for the directory. */
     Result run(String words) {
-        return CommandCluster.runAsTyped("migrate " + words.strip().replace("~", directory.toString()));
+        return CommandCluster.runAsTyped(command(words));
     }
 
-    /** The command must fail for this one reason, and change no file. */
-    void refuses(String words, String code) throws IOException {
+    String command(String words) {
+        return "migrate " + words.strip().replace("~", directory.toString());
+    }
+
+    /** The command must fail with this message instead of a report, and change no file. */
+    void fails(String words, String message) throws IOException {
+        Map<Path, String> before = files();
+        assertThat(run(words).exitsWith(1).err()).contains(message);
+        assertThat(files()).isEqualTo(before);
+    }
+
+    /** The command must fail for exactly these reasons, and change no file. */
+    void refuses(String words, String... codes) throws IOException {
         Map<Path, String> before = files();
         assertThat(run(words.strip() + " --json").exitsWith(1).json().get("findings"))
                 .filteredOn(finding -> finding.get("level").asText().equals("ERROR"))
                 .extracting(finding -> finding.get("code").asText())
-                .containsExactly(code);
+                .containsExactly(codes);
         assertThat(files()).isEqualTo(before);
     }
 }

@@ -57,6 +57,10 @@ class MigrateIT {
             "500",
             "log.cleaner.dedupe.buffer.size",
             "4000000",
+            "group.streams.heartbeat.interval.ms",
+            "1000",
+            "group.streams.min.heartbeat.interval.ms",
+            "1000",
             "auto.create.topics.enable",
             "false");
 
@@ -86,6 +90,8 @@ class MigrateIT {
     @Tag("thorough")
     void regentMovesToThreeCombinedControllers() throws Exception {
         startAndFill(ClusterSecurity.passwords(directory, certificates), BROKERS, List.of("classic", "consumer"));
+        clients.startCounting(directory.resolve("streams"));
+        clients.awaitProgress();
         assertMoves();
     }
 
@@ -144,6 +150,7 @@ class MigrateIT {
         clients.awaitProgress();
         assertThat(clients.revocations()).isEqualTo(revocations);
         assertThat(clients.memberIds()).isNotEmpty().isEqualTo(members);
+        clients.stopCounting();
 
         recoversFromKills(migration.controllers());
         createsTopicsAndProducersAsBefore();

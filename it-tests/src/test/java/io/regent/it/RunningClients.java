@@ -2,10 +2,13 @@ package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -27,6 +30,9 @@ final class RunningClients implements AutoCloseable {
     static final String EVENTS = "events";
     static final int PARTITIONS = 4;
 
+    /** The protocol, the group and the output topic of the Streams application, which counts the events. */
+    private static final String STREAMS = "streams";
+
     private static final String TRANSFER_GROUP = "transfer-readers";
     private static final Map<TopicPartition, OffsetAndMetadata> PENDING_OFFSETS =
             Map.of(new TopicPartition(EVENTS, 0), new OffsetAndMetadata(1, "in a transaction"));
@@ -40,6 +46,7 @@ final class RunningClients implements AutoCloseable {
     private final KafkaProducer<String, String> writer;
     private final KafkaProducer<String, String> committing;
     private final KafkaProducer<String, String> aborting;
+    private boolean isCounting;
 
     /** @param protocols values of {@code group.protocol}; each has a group of that name */
     RunningClients(ItCluster cluster, List<String> protocols) throws Exception {
@@ -66,17 +73,47 @@ final class RunningClients implements AutoCloseable {
     /** Starts two members in each group, and waits until they share the partitions. */
     void joinGroups() {
         for (String protocol : protocols) {
-            // The host splits its input at spaces, which a JAAS entry has.
-            String[] words = Settings.merged(settings, Map.of("group.protocol", protocol)).entrySet().stream()
-                    .map(setting -> setting.toString().replace(' ', '\t'))
-                    .toArray(String[]::new);
-            members.start(protocol, "a", EVENTS, words);
-            members.start(protocol, "b", EVENTS, words);
+            // By default, a client of Kafka 4 discards its metadata when no broker responds (KIP-899). The leader of a
+            // classic group then sees its topics without partitions, and starts a rebalance, whatever the brokers do.
+            Map<String, String> own =
+                    protocol.equals("classic") ? Map.of("metadata.recovery.strategy", "none") : Map.of();
+            startMember(protocol, "a", own);
+            startMember(protocol, "b", own);
         }
         protocols.forEach(group -> members.awaitOwning(group, PARTITIONS / 2, "a", "b"));
     }
 
-    /** The member ids of all groups. A classic member that the coordinator has forgotten gets a new one. */
+    /** Starts a Streams application in a streams group, with a repartition topic and a store. */
+    void startCounting(Path stateDirectory) throws Exception {
+        cluster.create(new NewTopic(STREAMS, 1, (short) 3));
+        startMember(
+                STREAMS,
+                "a",
+                Map.of(
+                        "state.dir", stateDirectory.toString(),
+                        "dsl.store.suppliers.class",
+                                "org.apache.kafka.streams.state.BuiltInDslStoreSuppliers$InMemoryDslStoreSuppliers",
+                        "commit.interval.ms", "100"));
+        isCounting = true;
+    }
+
+    /** Stops the Streams application, if there is one. It has no transactions, so a kill could make it count twice. */
+    void stopCounting() {
+        if (isCounting) {
+            members.stop(STREAMS, "a");
+            isCounting = false;
+        }
+    }
+
+    private void startMember(String protocol, String name, Map<String, String> own) {
+        // The host splits its input at spaces, which a JAAS entry has.
+        String[] words = Settings.merged(settings, own, Map.of("group.protocol", protocol)).entrySet().stream()
+                .map(setting -> setting.toString().replace(' ', '\t'))
+                .toArray(String[]::new);
+        members.start(protocol, name, EVENTS, words);
+    }
+
+    /** The member ids of all consumers. A classic member that the coordinator has forgotten gets a new one. */
     List<String> memberIds() throws Exception {
         try (Admin admin = cluster.admin()) {
             return admin.describeConsumerGroups(protocols).all().get().values().stream()
@@ -87,12 +124,11 @@ final class RunningClients implements AutoCloseable {
         }
     }
 
-    /**
-     * Those of the consumer protocol only. A classic member of Kafka 4 discards its metadata when no broker responds (KIP-899), and may then
-     * start a rebalance itself.
-     */
+    /** The partitions and tasks that the members of all groups have given up or lost. */
     List<MemberHost.Event> revocations() {
-        return members.revocations("consumer");
+        return Stream.concat(protocols.stream(), Stream.of(STREAMS))
+                .flatMap(group -> members.revocations(group).stream())
+                .toList();
     }
 
     /** Aborts one transaction, and leaves two open. */
@@ -143,6 +179,36 @@ final class RunningClients implements AutoCloseable {
             write(new ProducerRecord<>(EVENTS, partition, null, events.getLast()));
         }
         protocols.forEach(group -> members.awaitCommitted(group, events));
+        if (isCounting) {
+            awaitCounts();
+        }
+    }
+
+    private void awaitCounts() {
+        members.awaitOwning(STREAMS, 2 * PARTITIONS, "a");
+        List<String> counts = members.await("a count for each event")
+                .until(
+                        () -> CommittedRecords.of(cluster.clientSettings(), STREAMS),
+                        all -> all.size() >= events.size());
+        assertThat(counts)
+                .isEqualTo(IntStream.rangeClosed(1, events.size())
+                        .mapToObj(Integer::toString)
+                        .toList());
+        // The application could count without a coordinator, but only a member of the group can commit.
+        try (Admin admin = cluster.admin()) {
+            members.await("the commits of the events and of their repartitioned copies")
+                    .until(
+                            () ->
+                                    admin
+                                            .listConsumerGroupOffsets(STREAMS)
+                                            .partitionsToOffsetAndMetadata()
+                                            .get()
+                                            .values()
+                                            .stream()
+                                            .mapToLong(OffsetAndMetadata::offset)
+                                            .sum(),
+                            sum -> sum == 2L * events.size());
+        }
     }
 
     void stopAndVerifyLoad() throws InterruptedException {

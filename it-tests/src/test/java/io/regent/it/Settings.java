@@ -22,7 +22,10 @@ final class Settings {
             "transaction.timeout.ms",
             "900000",
             "default.api.timeout.ms",
-            "900000");
+            "900000",
+            // A client that has reconnected to the first broker must learn of the others before a test kills that one.
+            "metadata.max.age.ms",
+            "1000");
 
     private Settings() {}
 

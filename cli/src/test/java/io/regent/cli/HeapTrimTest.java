@@ -2,6 +2,9 @@ package io.regent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class HeapTrimTest {
@@ -88,5 +91,21 @@ class HeapTrimTest {
         }
         watcher.noteFullCollections(1, 2 * committed);
         assertThat(watcher.isDue(0, 2 * committed, 0)).isTrue();
+    }
+
+    @Test
+    void aTrimmedHeapStaysWellBelowTheThresholdOfMarking() throws IOException {
+        int occupiedPercent = 100 - brokerOption("MaxHeapFreeRatio");
+
+        assertThat(occupiedPercent).isLessThanOrEqualTo(brokerOption("InitiatingHeapOccupancyPercent") - 10);
+    }
+
+    private static int brokerOption(String name) throws IOException {
+        String prefix = "-XX:" + name + "=";
+        return Files.readAllLines(Path.of("..", "conf", "broker.jvm")).stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> Integer.parseInt(line.substring(prefix.length())))
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -12,7 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 
 /**
@@ -24,6 +27,16 @@ import org.awaitility.Awaitility;
 final class ControllerNode implements AutoCloseable {
 
     static final int ID = 9;
+
+    /** A client may ask this node for a topic that does not exist yet, and the node then creates it with its own values. */
+    private static final List<String> KEYS_OF_NEW_TOPICS = List.of(
+            "num.partitions",
+            "default.replication.factor",
+            "offsets.topic.num.partitions",
+            "offsets.topic.replication.factor",
+            "transaction.state.log.replication.factor",
+            "transaction.state.log.min.isr",
+            "transaction.state.log.num.partitions");
 
     private final ItCluster cluster;
     private final int id;
@@ -68,15 +81,19 @@ final class ControllerNode implements AutoCloseable {
                         "regent.controller.preferred=true"));
     }
 
-    private static String plaintext(ItCluster cluster) {
+    private static String plaintext(ItCluster cluster) throws IOException {
+        Properties ofBroker = Utils.loadProps(
+                cluster.local().files().properties(NodeName.broker(1)).toString());
         return String.join(
                 "\n",
                 "listeners=PLAINTEXT://127.0.0.1:" + TestPorts.next(),
                 "zookeeper.connect=" + cluster.local().zooKeeperConnect(),
                 "zookeeper.session.timeout.ms=6000",
                 "zookeeper.connection.timeout.ms=" + ItCluster.TIMEOUT.toMillis(),
-                "offsets.topic.num.partitions=5",
-                "offsets.topic.replication.factor=" + cluster.local().brokers().size());
+                KEYS_OF_NEW_TOPICS.stream()
+                        .filter(ofBroker::containsKey)
+                        .map(key -> key + "=" + ofBroker.getProperty(key))
+                        .collect(Collectors.joining("\n")));
     }
 
     /** Runs {@code regent check} on its properties file, with these {@code KEY=VALUE} as overrides. */

@@ -178,7 +178,11 @@ class KafkaVersionsIT {
 
     private void checkFindsNoErrorAndChangesNothing() throws Exception {
         Map<String, Stat> before = znodes();
-        System.out.println(regent.check().succeeded());
+        String report = regent.check().succeeded();
+        System.out.println(report);
+        assertThat(report)
+                .as("the check of the settings for new topics")
+                .doesNotContain("num.partitions", "replication.factor");
         assertThat(znodes()).isEqualTo(before);
     }
 

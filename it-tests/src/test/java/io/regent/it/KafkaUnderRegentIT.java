@@ -67,9 +67,7 @@ class KafkaUnderRegentIT {
             cluster.startBroker(broker);
         }
         cluster.awaitServing(1, 2, 3);
-        // The controller creates the topic if a client asks it first, and Kafka's brokers reject another number of
-        // partitions.
-        controller = new ControllerNode(cluster, directory, "transaction.state.log.num.partitions=6");
+        controller = new ControllerNode(cluster, directory);
         controller.start();
     }
 

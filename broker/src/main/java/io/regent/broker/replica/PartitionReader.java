@@ -46,7 +46,7 @@ public final class PartitionReader {
             requireFollower(params.replicaId, wanted);
         }
         // Read the offsets before the records, so that a concurrent append does not make the follower appear to lag.
-        // The log start comes first, since a follower of Kafka's fails if it exceeds the high watermark.
+        // Read the log start first, since Kafka's followers fail on a log start above the high watermark.
         long logStart = log.logStartOffset();
         long highWatermark = log.highWatermark();
         long logEnd = log.logEndOffset();

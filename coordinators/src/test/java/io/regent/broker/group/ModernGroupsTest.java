@@ -137,7 +137,7 @@ class ModernGroupsTest {
 
     private List<String> metricsThatAreOne() {
         return groups.metrics.metrics().values().stream()
-                .filter(metric -> metric.metricName().name().endsWith("-count"))
+                .filter(metric -> !metric.metricName().name().equals("background-thread-idle-ratio-avg"))
                 .filter(metric -> ((Number) metric.metricValue()).doubleValue() == 1)
                 .map(metric -> metric.metricName().name() + metric.metricName().tags())
                 .toList();

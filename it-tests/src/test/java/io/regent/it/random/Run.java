@@ -66,13 +66,10 @@ public final class Run implements AutoCloseable {
      */
     private void pinKafkasFetchers() throws InterruptedException {
         String key = "num.replica.fetchers";
+        int fetchers = Integer.parseInt(setup.brokerSettings().get(key));
         for (int broker : Setup.BROKERS) {
             if (setup.runsKafka(broker) && !setup.brokerProtocol().equals("PLAINTEXT")) {
-                operator()
-                        .pin(
-                                broker,
-                                key,
-                                Integer.parseInt(setup.brokerSettings().get(key)));
+                operator().pin(broker, key, fetchers);
             }
         }
     }

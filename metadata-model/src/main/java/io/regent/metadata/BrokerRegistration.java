@@ -56,6 +56,11 @@ public record BrokerRegistration(
         return mark.isPresent();
     }
 
+    /** Whether the broker is Regent's, and did not start from a clean shutdown. Its logs may then lack records. */
+    public boolean hasCrashMark() {
+        return mark.isPresent() && mark.get().previousEpoch() == RegistrationMark.UNCLEAN;
+    }
+
     /** The same registration with this mark. */
     public BrokerRegistration withMark(RegistrationMark newMark) {
         return new BrokerRegistration(

@@ -19,30 +19,23 @@ public final class ClusterDelta {
     private final SortedSet<Integer> brokers;
     private final SortedSet<String> topics;
     private final PartitionSet partitions;
-    private final SortedSet<PartitionGroup> claimGroups;
 
     /**
      * @param partitions the touched partitions by topic. A topic has an empty set if it was touched but none of its
      *     partitions was
      */
     ClusterDelta(
-            ClusterImage before,
-            ClusterImage after,
-            SortedSet<Integer> brokers,
-            SortedMap<String, BitSet> partitions,
-            SortedSet<PartitionGroup> claimGroups) {
+            ClusterImage before, ClusterImage after, SortedSet<Integer> brokers, SortedMap<String, BitSet> partitions) {
         this.before = before;
         this.after = after;
         this.brokers = Collections.unmodifiableSortedSet(new TreeSet<>(brokers));
         this.topics = Collections.unmodifiableSortedSet(new TreeSet<>(partitions.keySet()));
         this.partitions = PartitionSet.copyOf(partitions);
-        this.claimGroups = Collections.unmodifiableSortedSet(new TreeSet<>(claimGroups));
     }
 
     /** The delta of a step that changed nothing. */
     public static ClusterDelta nothing(ClusterImage image) {
-        return new ClusterDelta(
-                image, image, Collections.emptySortedSet(), Collections.emptySortedMap(), Collections.emptySortedSet());
+        return new ClusterDelta(image, image, Collections.emptySortedSet(), Collections.emptySortedMap());
     }
 
     /** The image before the step. */
@@ -68,11 +61,6 @@ public final class ClusterDelta {
     /** The touched partitions. A topic without a touched partition is not included. */
     public PartitionSet partitions() {
         return partitions;
-    }
-
-    /** The groups whose claims were touched. */
-    public SortedSet<PartitionGroup> claimGroups() {
-        return claimGroups;
     }
 
     /** Whether no broker and no topic was touched. */

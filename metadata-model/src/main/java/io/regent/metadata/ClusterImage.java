@@ -12,7 +12,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
@@ -22,7 +21,7 @@ import org.pcollections.PSet;
 /**
  * The whole cluster at one moment, as its controller knows it. Immutable; successive images share unchanged parts.
  *
- * <p>Most of it is stored in ZooKeeper. The rest is determined again in each term: {@link #suspected}, {@link #unconfirmed}, {@link
+ * <p>Most of it is stored in ZooKeeper. The rest is determined again in each term: {@link #suspected}, {@link #rollCall}, {@link
  * #shuttingDown}, {@link #offlineReplicas}, {@link #comparisons} and the progress of {@link #deletions}.
  */
 public final class ClusterImage {
@@ -180,14 +179,6 @@ public final class ClusterImage {
     }
 
     /**
-     * Whether the controller's node has seen this broker alive. A node that starts after a whole cluster has stopped finds
-     * registrations and sessions of brokers that may never return.
-     */
-    public boolean isConfirmed(int brokerId) {
-        return knowledge.unconfirmed().isEmpty() || !knowledge.unconfirmed().contains(brokerId);
-    }
-
-    /**
      * The live brokers that no witness can reach, and that would therefore not learn of a decision. They are not
      * suspected, because they may still serve clients behind a network partition.
      */
@@ -195,9 +186,13 @@ public final class ClusterImage {
         return knowledge.unreachable();
     }
 
-    /** The brokers with replicas for which {@link #isConfirmed} does not hold. */
-    public Set<Integer> unconfirmed() {
-        return new TreeSet<>(knowledge.unconfirmed());
+    public RollCall rollCall() {
+        return knowledge.rollCall();
+    }
+
+    /** Whether the broker is Regent's, and its registration says that it did not start from a clean shutdown. */
+    public boolean hasCrashMark(int brokerId) {
+        return registration(brokerId).filter(BrokerRegistration::hasCrashMark).isPresent();
     }
 
     /** Whether this broker is live and its replica of the partition is not in a failed log directory. */
@@ -352,33 +347,8 @@ public final class ClusterImage {
         return operations().marks();
     }
 
-    /** What an election of the partition has to respect besides its ISR. */
-    public LeaderClaims claims(PartitionId partition) {
-        return knowledge.claims().get(partition).orElse(LeaderClaims.NONE);
-    }
-
-    /** The numbers of the group's partitions that have claims, ascending. */
-    public IntStream numbersWithClaims(PartitionGroup group) {
-        return knowledge.claims().numbers(group);
-    }
-
-    /** Whether any group has a znode of claims. */
-    public boolean hasClaims() {
-        return knowledge.claims().hasGroups();
-    }
-
-    /** Whether this group has a znode of claims. */
-    public boolean hasClaims(PartitionGroup group) {
-        return knowledge.claims().hasGroup(group);
-    }
-
-    /** The partitions that have claims, sorted. */
-    public List<PartitionId> partitionsWithClaims() {
-        return knowledge.claims().partitions();
-    }
-
-    /** Whether claims and known brokers are written to ZooKeeper. Otherwise they end with the term. */
-    public boolean storesClaims() {
+    /** Whether the known brokers and the former replica orders are written to ZooKeeper. Otherwise they end with the term. */
+    public boolean storesHistory() {
         return knowledge.isStored();
     }
 

@@ -35,7 +35,6 @@ public final class ImageEditor {
 
     private final SortedSet<Integer> touchedBrokers = new TreeSet<>();
     private final SortedMap<String, BitSet> touchedPartitions = new TreeMap<>();
-    private final SortedSet<PartitionGroup> touchedClaims = new TreeSet<>();
 
     /** The topic that was edited last, if it is still open: a broker's partitions are edited topic by topic. */
     private OpenTopic lastEdited;
@@ -51,11 +50,10 @@ public final class ImageEditor {
     private PMap<Integer, Optional<BrokerRegistration>> suspected;
     private PSet<Integer> shuttingDown;
     private PMap<Integer, PSet<PartitionId>> offlineReplicas;
-    private final PartitionMap.Editor<LeaderClaims> claims;
     private final PartitionMap.Editor<LogComparison> comparisons;
     private LogComparisons.Ticks ticks;
 
-    /** Its claims and comparisons are those of the base. */
+    /** Its comparisons are those of the base. */
     private ReplicaKnowledge knowledge;
 
     /** A topic whose partitions are being edited. */
@@ -96,7 +94,6 @@ public final class ImageEditor {
         this.shuttingDown = base.shuttingDown;
         this.offlineReplicas = base.offlineReplicas;
         this.knowledge = base.knowledge;
-        this.claims = knowledge.claims().edit();
         this.comparisons = base.comparisons().running().edit();
         this.ticks = base.comparisons().ticks();
     }
@@ -149,9 +146,8 @@ public final class ImageEditor {
         return this;
     }
 
-    /** Replaces the set of brokers for which {@link ClusterImage#isConfirmed} does not hold. */
-    public ImageEditor setUnconfirmed(Set<Integer> brokerIds) {
-        knowledge = knowledge.withUnconfirmed(HashTreePSet.from(brokerIds));
+    public ImageEditor setRollCall(RollCall latest) {
+        knowledge = knowledge.withRollCall(latest);
         return this;
     }
 
@@ -291,44 +287,10 @@ public final class ImageEditor {
         return this;
     }
 
-    /** Sets the claims of a partition. It counts as touched if they change. */
-    public ImageEditor setClaims(PartitionId partition, LeaderClaims next) {
-        if (!next.equals(claims(partition))) {
-            claims.set(partition, next.isEmpty() ? Optional.empty() : Optional.of(next));
-            touchedClaims.add(PartitionGroup.of(partition));
-            touch(partition);
-        }
-        return this;
-    }
-
-    /** The partition's claims, edits included. */
-    public LeaderClaims claims(PartitionId partition) {
-        return claims.get(partition).orElse(LeaderClaims.NONE);
-    }
-
-    /** Removes the claims of all partitions of a topic that is gone or replaced. */
-    public ImageEditor removeClaims(String topic) {
-        touchedClaims.addAll(claims.removeTopic(topic));
-        return this;
-    }
-
-    /** Marks the group's znode to be written again with the content of the image, or to be deleted if there is none. */
-    public ImageEditor rewriteClaims(PartitionGroup group) {
-        claims.removeIfEmpty(group);
-        touchedClaims.add(group);
-        return this;
-    }
-
-    /** Adds a group whose znode was read, with those of its claims that hold; perhaps none. */
-    public ImageEditor loadClaims(PartitionGroup group, Map<Integer, LeaderClaims> loaded) {
-        claims.load(group, loaded);
-        return this;
-    }
-
     /**
      * Sets the known brokers as they were read.
      *
-     * @param isStored see {@link ClusterImage#storesClaims}
+     * @param isStored see {@link ClusterImage#storesHistory}
      */
     public ImageEditor loadKnownBrokers(KnownBrokers known, boolean isStored) {
         knowledge = knowledge.withKnownBrokers(known, isStored);
@@ -500,12 +462,12 @@ public final class ImageEditor {
                 suspected,
                 shuttingDown,
                 offlineReplicas,
-                knowledge.withClaims(claims.build()).withComparisons(new LogComparisons(comparisons.build(), ticks)));
+                knowledge.withComparisons(new LogComparisons(comparisons.build(), ticks)));
     }
 
     /** The difference between {@link #base} and {@link #image}. */
     public ClusterDelta delta() {
-        return new ClusterDelta(base, image(), touchedBrokers, touchedPartitions, touchedClaims);
+        return new ClusterDelta(base, image(), touchedBrokers, touchedPartitions);
     }
 
     private void settle(OpenTopic edited) {

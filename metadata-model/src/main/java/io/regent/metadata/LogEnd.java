@@ -9,8 +9,9 @@ import java.util.OptionalLong;
  * @param offset the log end offset
  * @param checksum that of the batch with the last record. It is read only for a {@link LogQuestion} with a limit, and is empty if
  *     retention or compaction has changed the batch
+ * @param startOffset the log start offset; empty if the broker has not reported it
  */
-public record LogEnd(int epoch, long offset, OptionalLong checksum) {
+public record LogEnd(int epoch, long offset, OptionalLong checksum, OptionalLong startOffset) {
     /** The log has no record with an epoch. */
     public static final int NO_EPOCH = -1;
 
@@ -24,8 +25,21 @@ public record LogEnd(int epoch, long offset, OptionalLong checksum) {
         this(epoch, offset, OptionalLong.empty());
     }
 
+    public LogEnd(int epoch, long offset, OptionalLong checksum) {
+        this(epoch, offset, checksum, OptionalLong.empty());
+    }
+
+    public LogEnd startingAt(long start) {
+        return new LogEnd(epoch, offset, checksum, OptionalLong.of(start));
+    }
+
     public LogEnd withoutChecksum() {
-        return new LogEnd(epoch, offset);
+        return new LogEnd(epoch, offset, OptionalLong.empty(), startOffset);
+    }
+
+    /** Whether the log is known to have no record below this offset. */
+    public boolean hasNothingBelow(long limit) {
+        return limit == 0 || (startOffset.isPresent() && startOffset.getAsLong() >= limit);
     }
 
     @Override

@@ -1,17 +1,17 @@
 package io.regent.metadata;
 
 /**
- * Consecutive partitions of a topic whose {@link LeaderClaims} share a znode.
+ * Consecutive partitions of a topic that share a list in a {@link PartitionMap}.
  *
  * @param index 0 for the first {@link #SIZE} partitions
  */
-public record PartitionGroup(String topic, int index) implements Comparable<PartitionGroup> {
+record PartitionGroup(String topic, int index) implements Comparable<PartitionGroup> {
 
-    /** Most topics fit into one group, and its znode stays far below ZooKeeper's limit. Part of the stored format. */
-    public static final int SIZE = 256;
+    /** Most topics fit into one group, and an edit of a larger topic copies only a part of it. */
+    static final int SIZE = 256;
 
     /** The group of this partition. */
-    public static PartitionGroup of(PartitionId partition) {
+    static PartitionGroup of(PartitionId partition) {
         return new PartitionGroup(partition.topic(), partition.partition() / SIZE);
     }
 

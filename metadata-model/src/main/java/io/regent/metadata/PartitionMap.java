@@ -30,12 +30,8 @@ public final class PartitionMap<V> {
         return hasGroups() ? valueIn(slots(PartitionGroup.of(partition)), partition) : Optional.empty();
     }
 
-    boolean hasGroups() {
+    private boolean hasGroups() {
         return !groups.isEmpty();
-    }
-
-    boolean hasGroup(PartitionGroup group) {
-        return groups.containsKey(group);
     }
 
     /** The partitions that have a value, sorted. */
@@ -47,7 +43,7 @@ public final class PartitionMap<V> {
     }
 
     /** The numbers of the group's partitions that have a value, ascending. */
-    IntStream numbers(PartitionGroup group) {
+    private IntStream numbers(PartitionGroup group) {
         List<V> slots = slots(group);
         return IntStream.range(0, slots.size())
                 .filter(slot -> slots.get(slot) != null)
@@ -111,26 +107,11 @@ public final class PartitionMap<V> {
             }
         }
 
-        /** Replaces a group with these values, by partition number. Even without a value, the group exists until it is edited. */
-        void load(PartitionGroup group, Map<Integer, V> values) {
-            List<V> slots = new ArrayList<>();
-            values.forEach((number, value) -> set(slots, number, value));
-            edited.remove(group);
-            base = new PartitionMap<>(base.groups.plus(group, slots));
-        }
-
-        void removeIfEmpty(PartitionGroup group) {
-            open(group);
-        }
-
-        /** Removes the groups of a topic, and returns them. */
-        List<PartitionGroup> removeTopic(String topic) {
-            List<PartitionGroup> removed = Stream.concat(base.groups.keySet().stream(), edited.keySet().stream())
+        void removeTopic(String topic) {
+            Stream.concat(base.groups.keySet().stream(), edited.keySet().stream())
                     .filter(group -> group.topic().equals(topic))
-                    .distinct()
-                    .toList();
-            removed.forEach(group -> open(group).clear());
-            return removed;
+                    .toList()
+                    .forEach(group -> open(group).clear());
         }
 
         boolean mayHaveValues() {

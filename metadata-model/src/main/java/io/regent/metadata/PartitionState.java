@@ -56,14 +56,6 @@ public record PartitionState(
         return leader != NO_LEADER;
     }
 
-    /**
-     * Returns the leader. Without a leader, returns the first member of the ISR, which is where Regent's controller
-     * puts the last leader. The state must exist.
-     */
-    public int lastLeader() {
-        return hasLeader() ? leader : isr.get(0);
-    }
-
     /** The state after an election: the leader epoch rises by one, and the znode's version with it. */
     public PartitionState elect(int newLeader, Replicas newIsr, LeaderRecovery newRecovery, int byControllerEpoch) {
         return new PartitionState(newLeader, leaderEpoch + 1, newIsr, newRecovery, byControllerEpoch, version + 1);

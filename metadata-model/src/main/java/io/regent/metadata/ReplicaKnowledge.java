@@ -6,50 +6,37 @@ import org.pcollections.PSet;
 /**
  * What the controller knows about the completeness of replicas, beyond Kafka's znodes. Immutable.
  *
- * @param claims a group is here exactly if it has a znode
- * @param isStored whether claims and known brokers are written to ZooKeeper; false where {@code /regent} may not be created
- * @param unconfirmed see {@link ClusterImage#isConfirmed}
+ * @param isStored see {@link ClusterImage#storesHistory}; false where {@code /regent} may not be created
  * @param unreachable see {@link ClusterImage#unreachable}
  */
 record ReplicaKnowledge(
-        PartitionMap<LeaderClaims> claims,
         KnownBrokers knownBrokers,
         boolean isStored,
         LogComparisons comparisons,
         MinIsrOverrides minIsr,
-        PSet<Integer> unconfirmed,
+        RollCall rollCall,
         PSet<Integer> unreachable) {
 
     static final ReplicaKnowledge EMPTY = new ReplicaKnowledge(
-            PartitionMap.empty(),
-            KnownBrokers.NONE,
-            false,
-            LogComparisons.NONE,
-            MinIsrOverrides.NONE,
-            HashTreePSet.empty(),
-            HashTreePSet.empty());
-
-    ReplicaKnowledge withClaims(PartitionMap<LeaderClaims> newClaims) {
-        return new ReplicaKnowledge(newClaims, knownBrokers, isStored, comparisons, minIsr, unconfirmed, unreachable);
-    }
+            KnownBrokers.NONE, false, LogComparisons.NONE, MinIsrOverrides.NONE, RollCall.NONE, HashTreePSet.empty());
 
     ReplicaKnowledge withKnownBrokers(KnownBrokers known, boolean stored) {
-        return new ReplicaKnowledge(claims, known, stored, comparisons, minIsr, unconfirmed, unreachable);
+        return new ReplicaKnowledge(known, stored, comparisons, minIsr, rollCall, unreachable);
     }
 
     ReplicaKnowledge withComparisons(LogComparisons running) {
-        return new ReplicaKnowledge(claims, knownBrokers, isStored, running, minIsr, unconfirmed, unreachable);
+        return new ReplicaKnowledge(knownBrokers, isStored, running, minIsr, rollCall, unreachable);
     }
 
     ReplicaKnowledge withMinIsr(MinIsrOverrides overrides) {
-        return new ReplicaKnowledge(claims, knownBrokers, isStored, comparisons, overrides, unconfirmed, unreachable);
+        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, overrides, rollCall, unreachable);
     }
 
-    ReplicaKnowledge withUnconfirmed(PSet<Integer> brokerIds) {
-        return new ReplicaKnowledge(claims, knownBrokers, isStored, comparisons, minIsr, brokerIds, unreachable);
+    ReplicaKnowledge withRollCall(RollCall latest) {
+        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, minIsr, latest, unreachable);
     }
 
     ReplicaKnowledge withUnreachable(PSet<Integer> brokerIds) {
-        return new ReplicaKnowledge(claims, knownBrokers, isStored, comparisons, minIsr, unconfirmed, brokerIds);
+        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, minIsr, rollCall, brokerIds);
     }
 }

@@ -3,7 +3,6 @@
  * threads or clock.
  *
  * <p>Begin with {@code ClusterImage}, which is the whole cluster at one moment, and {@code PartitionState}. An
- * {@code ImageEditor} makes the next image, and a {@code ClusterDelta} says what has changed. {@code LeaderClaims}
- * describes what an election has to respect besides the ISR.
+ * {@code ImageEditor} makes the next image, and a {@code ClusterDelta} says what has changed.
  */
 package io.regent.metadata;

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** What follows when brokers start, fail, bounce, move to other endpoints, or lose and regain log directories. Pure. */
 record BrokerChanges(ControllerSettings settings, Term term) {
@@ -43,10 +44,16 @@ record BrokerChanges(ControllerSettings settings, Term term) {
         }
         builder.edit()
                 .setSuspected(event.suspected(), event.suspectedRegistrations())
-                .setUnreachable(event.unreachable());
-        now.unreachable().stream()
-                .filter(id -> !event.unreachable().contains(id))
+                .setUnreachable(event.unreachable())
+                .setRollCall(event.rollCall());
+        Stream.concat(now.unreachable().stream(), event.unreachable().stream())
+                .filter(id ->
+                        now.unreachable().contains(id) != event.unreachable().contains(id))
                 .forEach(changedBrokers::add);
+        if (!now.rollCall().dead().containsAll(event.rollCall().dead())
+                || !now.rollCall().answered().containsAll(event.rollCall().answered())) {
+            changedBrokers.addAll(event.suspected());
+        }
         // A broker that restarts with a wrong address is never live again, but it may have lost records all the same.
         List<BrokerRegistration> registered = new ArrayList<>(arrived);
         for (BrokerRegistration seen : event.suspectedRegistrations()) {
@@ -57,40 +64,14 @@ record BrokerChanges(ControllerSettings settings, Term term) {
         }
         now.suspected().stream().filter(id -> !builder.edit().isRegistered(id)).forEach(changedBrokers::add);
         Restarts restarts = Restarts.among(registered, now);
-        builder.edit().setUnconfirmed(unconfirmed(now, event, restarts));
         if (!registered.isEmpty()) {
             restarts.handle(builder, builder.image());
-            builder.queryUnknownSettings(arrived, builder.image());
+            builder.queryUnknownSettings(arrived);
             new ClusterProtocol(settings, term).brokersArrived(builder, now, arrived);
         }
         new PartitionStateDecider(builder, settings, restarts).decideAllOf(changedBrokers);
         TopicDeletions.brokersGone(builder, now);
         return builder.build();
-    }
-
-    /**
-     * Returns the brokers that are unconfirmed after this event. A broker that registers is confirmed. But if several
-     * brokers have failed since the last observation, nobody knows which was alive last, so any of them may be the one
-     * that Kafka keeps in an ISR.
-     */
-    private static Set<Integer> unconfirmed(ClusterImage now, Event.BrokersObserved event, Restarts restarts) {
-        Set<Integer> unconfirmed = now.unconfirmed();
-        Set<Integer> failed = new TreeSet<>(now.brokers().keySet());
-        failed.removeAll(event.suspected());
-        for (BrokerRegistration broker : event.brokers()) {
-            if (!now.isLive(broker.id(), broker.epoch())) {
-                unconfirmed.remove(broker.id());
-            }
-            if (restarts.hasCrashed(broker.id())) {
-                failed.add(broker.id());
-            } else {
-                failed.remove(broker.id());
-            }
-        }
-        if (failed.size() > 1) {
-            unconfirmed.addAll(failed);
-        }
-        return unconfirmed;
     }
 
     /**

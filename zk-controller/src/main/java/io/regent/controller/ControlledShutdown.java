@@ -7,14 +7,12 @@ import io.regent.controller.event.ControllerResponse;
 import io.regent.controller.event.ErrorCode;
 import io.regent.controller.event.Outcome;
 import io.regent.metadata.ClusterImage;
-import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
-import java.util.Optional;
-import java.util.function.IntPredicate;
+import java.util.OptionalInt;
 
 /**
  * ControlledShutdown: moves leadership away from a broker, removes it from the ISRs, and stops its replicas. The
@@ -70,44 +68,15 @@ record ControlledShutdown(Term term) {
         if (!state.exists()) {
             return;
         }
-        if (state.leader() == brokerId) {
-            IntPredicate trusted = id -> image.isReplicaEligible(id, partition)
-                    && !image.claims(partition).doubtful().contains(id);
-            Optional<LeaderElection.Result> other = LeaderElection.controlledShutdown(
-                    image.marks().leaderOrder(builder.assignment(partition).replicas()), state, trusted);
-            // Until the successor has responded, it may be the registration of a broker that is gone. See KafkaIsr.
-            other.map(result -> image.isConfirmed(result.leader())
-                            ? result
-                            : new LeaderElection.Result(
-                                    result.leader(), state.isr(), result.recovery(), result.reason()))
-                    .ifPresentOrElse(
-                            result -> builder.elect(partition, result), () -> leaveKafkaIsr(builder, image, partition));
-        } else if (state.hasLeader()
-                && image.isConfirmed(state.leader())
-                && state.isr().contains(brokerId)
-                && state.isr().size() > 1) {
-            builder.elect(
-                    partition,
-                    new LeaderElection.Result(
-                            state.leader(),
-                            state.isr().without(brokerId),
-                            state.recovery(),
-                            Reason.CONTROLLED_SHUTDOWN));
-        } else {
+        if (state.hasLeader() && state.isr().contains(brokerId) && state.isr().size() > 1) {
+            Replicas isr = state.isr().without(brokerId);
+            OptionalInt leader = state.leader() == brokerId
+                    ? new ElectionRules(builder, image, partition).successorAmong(isr)
+                    : OptionalInt.of(state.leader());
+            leader.ifPresent(id -> builder.elect(
+                    partition, new LeaderElection.Result(id, isr, state.recovery(), Reason.CONTROLLED_SHUTDOWN)));
+        } else if (state.leader() != brokerId) {
             builder.touch(partition);
-        }
-    }
-
-    /**
-     * The leader stays, but Kafka's controller would hand the partition to any registered member and then wait for that one. The claim is
-     * stored now, since this controller may stop with the leader, and the leader may return without its log.
-     */
-    private static void leaveKafkaIsr(DecisionBuilder builder, ClusterImage image, PartitionId partition) {
-        PartitionState state = builder.state(partition);
-        LeaderClaims claims = builder.claims(partition);
-        Replicas others = claims.kafkaIsr(state).without(state.leader());
-        if (others.stream().anyMatch(image::isSuspected)) {
-            builder.setClaims(partition, LeaderClaims.of(state, others, claims.doubtful()));
         }
     }
 }

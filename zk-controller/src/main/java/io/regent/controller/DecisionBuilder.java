@@ -12,7 +12,6 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.KnownBrokers;
-import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.LogComparison;
 import io.regent.metadata.LogQuestion;
@@ -52,7 +51,7 @@ final class DecisionBuilder {
 
     private Optional<Throttles> throttles = Optional.empty();
 
-    /** Whether a wait has begun: for absent replicas, for responses, or for a replica to return to the ISR. */
+    /** Whether a wait has begun: for a second replica, or for responses. */
     private boolean needsTimeout;
 
     DecisionBuilder(ClusterImage base, Term term) {
@@ -84,7 +83,7 @@ final class DecisionBuilder {
         PartitionState after = before.exists()
                 ? before.elect(result.leader(), result.isr(), result.recovery(), term.epoch())
                 : PartitionState.first(result.leader(), result.isr(), term.epoch());
-        setState(partition, after);
+        editor.setState(partition, after);
         if (after.hasLeader()) {
             endComparison(partition);
             // The partition may have lost its leader earlier in this step, which nobody gets to see.
@@ -100,35 +99,14 @@ final class DecisionBuilder {
     /** Sets an ISR that the leader requested: the leader epoch stays. */
     void changeIsr(PartitionId partition, Replicas isr, LeaderRecovery recovery) {
         PartitionState after = editor.state(partition).withIsr(isr, recovery, term.epoch());
-        setState(partition, after);
+        editor.setState(partition, after);
         changes.add(new Decision.Change(partition, Reason.ISR_CHANGED));
     }
 
-    private void setState(PartitionId partition, PartitionState after) {
-        LeaderClaims claims = claims(partition);
-        if (!claims.isEmpty()) {
-            editor.setClaims(partition, claims.afterChange(editor.state(partition), after));
-        }
-        editor.setState(partition, after);
-    }
-
-    LeaderClaims claims(PartitionId partition) {
-        return editor.claims(partition);
-    }
-
-    /** Sets the claims of a partition whose state is decided. See {@link QueryResponses#timedOut} for the wait that this may begin. */
-    void setClaims(PartitionId partition, LeaderClaims claims) {
-
-        editor.setClaims(partition, claims);
-        long lagWaitTick = editor.ticks().lagWait();
-        if (!claims.kafkaIsr().isEmpty()
-                && lagWaitTick != tick()
-                && editor.broker(state(partition).leader()).isPresent()
-                && (lagWaitTick == 0
-                        || !editor.base().claims(partition).kafkaIsr().containsAll(claims.kafkaIsr()))) {
-            needsTimeout = true;
-            editor.setTicks(editor.ticks().withLagWait(tick()));
-        }
+    /** Raises the leader epoch, and changes nothing else. */
+    void renewLeaderEpoch(PartitionId partition, Reason reason) {
+        PartitionState state = state(partition);
+        elect(partition, new LeaderElection.Result(state.leader(), state.isr(), state.recovery(), reason));
     }
 
     /** Replaces the known brokers, as those of this term. */
@@ -163,12 +141,11 @@ final class DecisionBuilder {
         logEndQueries.computeIfAbsent(brokerId, id -> new TreeMap<>()).put(partition, limit);
     }
 
-    /** Queries the settings of each of these live brokers whose settings are not known, or that the response has to confirm. */
-    void queryUnknownSettings(Collection<BrokerRegistration> live, ClusterImage image) {
+    /** Queries the settings of each of these live brokers whose settings are not known. */
+    void queryUnknownSettings(Collection<BrokerRegistration> live) {
         live.stream()
                 .map(BrokerRegistration::id)
-                .filter(id ->
-                        editor.knownBrokers().minIsr(id) == KnownBrokers.UNKNOWN_MIN_ISR || !image.isConfirmed(id))
+                .filter(id -> editor.knownBrokers().minIsr(id) == KnownBrokers.UNKNOWN_MIN_ISR)
                 .forEach(settingsQueries::add);
     }
 

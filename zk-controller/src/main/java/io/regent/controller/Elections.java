@@ -13,7 +13,6 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +89,11 @@ record Elections(ControllerSettings settings, Term term) {
         if (state.leader() == assignment.preferredLeader()) {
             return Outcome.refused(ErrorCode.ELECTION_NOT_NEEDED, "The preferred replica is already the leader.");
         }
+        if (now.comparisons().of(partition).isPresent()) {
+            return Outcome.refused(
+                    ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
+                    "The partition has no leader until the logs of its replicas are compared.");
+        }
         Optional<LeaderElection.Result> result = preferred(now, partition, assignment);
         result.ifPresent(r -> builder.elect(partition, r));
         return result.isPresent()
@@ -115,13 +119,15 @@ record Elections(ControllerSettings settings, Term term) {
             PartitionState decided = builder.state(partition);
             if (decided.hasLeader()) {
                 // The operator replaces a suspected leader, which may be alive.
-                Replicas isr = Replicas.of(decided.leader()).union(decided.isr());
                 builder.elect(
                         partition,
                         new LeaderElection.Result(
-                                PartitionState.NO_LEADER, isr, decided.recovery(), Reason.NO_ELIGIBLE_REPLICA));
+                                PartitionState.NO_LEADER,
+                                decided.isr(),
+                                decided.recovery(),
+                                Reason.NO_ELIGIBLE_REPLICA));
             }
-            new LogElection(builder, now, settings, partition).advance(true);
+            new ElectionRules(builder, now, partition).electByLogs(settings, true);
             // The new leader may be all that a reassignment waited for.
             decider.progress(partition);
         }
@@ -145,9 +151,7 @@ record Elections(ControllerSettings settings, Term term) {
 
     /** Whether a member of the ISR may replace a leader that is still serving. */
     static IntPredicate mayTakeOver(ClusterImage now, PartitionId partition) {
-        return id -> now.isReplicaEligible(id, partition)
-                && !now.claims(partition).doubtful().contains(id)
-                && !now.marks().isInMaintenance(id);
+        return id -> now.isReplicaEligible(id, partition) && !now.marks().isInMaintenance(id);
     }
 
     /**

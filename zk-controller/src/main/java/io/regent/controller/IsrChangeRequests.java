@@ -103,10 +103,6 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
         learned.build().forEach(partition -> {
             builder.announceState(partition);
-            builder.edit()
-                    .setClaims(
-                            partition,
-                            now.claims(partition).afterChange(now.state(partition), builder.state(partition)));
             decider.decide(partition);
         });
         event.notifications().forEach(builder::deleteZnode);
@@ -182,17 +178,12 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
             PartitionId partition,
             Outcome refusal) {
         if (refusal.error() == ErrorCode.INVALID_UPDATE_VERSION) {
-            renewLeaderEpoch(builder, partition, Reason.LEADER_BEHIND);
+            builder.renewLeaderEpoch(partition, Reason.LEADER_BEHIND);
         } else if (request.isVersion0()) {
-            renewLeaderEpoch(builder, partition, Reason.ISR_CHANGE_REFUSED);
+            builder.renewLeaderEpoch(partition, Reason.ISR_CHANGE_REFUSED);
             return Outcome.refused(ErrorCode.FENCED_LEADER_EPOCH, refusal.message());
         }
         return refusal;
-    }
-
-    private static void renewLeaderEpoch(DecisionBuilder builder, PartitionId partition, Reason reason) {
-        PartitionState state = builder.state(partition);
-        builder.elect(partition, new LeaderElection.Result(state.leader(), state.isr(), state.recovery(), reason));
     }
 
     /**

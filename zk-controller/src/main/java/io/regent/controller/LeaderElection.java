@@ -7,7 +7,7 @@ import io.regent.metadata.Replicas;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 
-/** Elects the leader of a partition, and gives its new ISR and the reason. Pure. */
+/** Planned changes of a leader. Failures, and partitions without a leader, are left to {@link ElectionRules}. Pure. */
 final class LeaderElection {
 
     /** The result of an election. */
@@ -15,18 +15,10 @@ final class LeaderElection {
 
     private LeaderElection() {}
 
-    /** Elects the first eligible replica as the leader of a new partition. All eligible replicas form the ISR. */
-    static Optional<Result> first(Replicas replicas, IntPredicate eligible) {
-        Replicas isr = replicas.filter(eligible);
-        return isr.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Result(isr.get(0), isr, LeaderRecovery.RECOVERED, Reason.NEW_PARTITION));
-    }
-
     /** Elects the preferred replica if it is eligible and in sync. The ISR does not change. */
     static Optional<Result> preferred(Replicas replicas, PartitionState state, IntPredicate eligible) {
         int preferred = replicas.get(0);
-        return eligible.test(preferred) && state.isr().contains(preferred)
+        return state.hasLeader() && eligible.test(preferred) && state.isr().contains(preferred)
                 ? Optional.of(new Result(preferred, state.isr(), state.recovery(), Reason.PREFERRED))
                 : Optional.empty();
     }
@@ -37,20 +29,13 @@ final class LeaderElection {
                 .map(leader -> new Result(leader, state.isr(), state.recovery(), Reason.MAINTENANCE));
     }
 
-    /** Replaces a leader that is shutting down with another member of the ISR. The old leader leaves the ISR. */
-    static Optional<Result> controlledShutdown(Replicas replicas, PartitionState state, IntPredicate trusted) {
-        Replicas isr = state.isr().without(state.leader());
-        return firstOf(replicas, trusted.and(isr::contains))
-                .map(leader -> new Result(leader, isr, state.recovery(), Reason.CONTROLLED_SHUTDOWN));
-    }
-
     /** The leader stays if it is still a replica, else another member of the ISR leads; brokers that are no longer replicas leave the ISR. */
-    static Optional<Result> reassigned(Replicas replicas, PartitionState state, IntPredicate trusted, Reason reason) {
+    static Optional<Result> reassigned(Replicas replicas, PartitionState state, IntPredicate eligible, Reason reason) {
         Replicas members = state.isr().filter(replicas::contains);
         Optional<Integer> leader = members.contains(state.leader())
                 ? Optional.of(state.leader())
-                : firstOf(replicas, trusted.and(members::contains));
-        return leader.map(id -> new Result(id, members, state.recovery(), reason));
+                : firstOf(replicas, eligible.and(members::contains));
+        return leader.filter(id -> state.hasLeader()).map(id -> new Result(id, members, state.recovery(), reason));
     }
 
     private static Optional<Integer> firstOf(Replicas replicas, IntPredicate wanted) {

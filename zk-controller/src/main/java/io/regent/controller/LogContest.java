@@ -10,13 +10,14 @@ import io.regent.metadata.Replicas;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Compares the logs of a partition's live replicas, and queries their brokers for what it does not know yet. Pure; used for one step.
  *
  * <p>A longer log, or one with a later epoch, need not have the committed records of a shorter one: a former leader may hold records that
- * were never committed in their place. So a replica replaces another only if its log contains the other's whole log. Two logs are equal up
- * to an offset if their records at that offset have the same leader epoch, unless {@link #batchesMayDiffer}.
+ * were never committed in their place. So a replica replaces another only if its log contains the other's whole log. Anything unknown
+ * proves nothing.
  */
 final class LogContest {
 
@@ -31,43 +32,60 @@ final class LogContest {
     /** Whether a response that this step has looked for is still to come. */
     private boolean isWaiting;
 
-    LogContest(DecisionBuilder builder, PartitionId partition, LogComparison comparison) {
+    /** Continues the partition's running comparison, or begins one. */
+    LogContest(DecisionBuilder builder, PartitionId partition, boolean isRequested) {
         this.builder = builder;
         this.partition = partition;
-        this.comparison = comparison;
+        LogComparison begun = builder.edit().comparison(partition).orElseGet(() -> LogComparison.begin(builder.tick()));
+        this.comparison = isRequested ? begun.asRequested() : begun;
     }
 
-    /** The comparison, with the queries of this step. */
-    LogComparison comparison() {
-        return comparison;
+    /** Whether an operator has requested an unclean election, in this step or an earlier one. */
+    boolean isRequested() {
+        return comparison.ordered();
+    }
+
+    /** Whether the recovery timeout has passed since the comparison began. */
+    boolean hasExpired() {
+        return builder.edit().ticks().hasExpired(comparison.sinceTick());
+    }
+
+    /** Keeps the comparison, with the queries of this step, until a response, a broker or the timeout arrives. */
+    void continueLater() {
+        builder.continueComparison(partition, comparison);
+    }
+
+    /** The first of these brokers whose query has not timed out, or else the first of all. */
+    int firstResponsive(Replicas brokers) {
+        return brokers.filter(id -> !hasTimedOut(id)).union(brokers).get(0);
     }
 
     /**
      * The replica that leads; empty while a response is still to come.
      *
-     * @param incumbents not empty. The first one leads unless another log contains its log; the others are tried in their order
-     * @param others are tried afterwards, the latest log first
+     * @param incumbent leads unless another log contains its log, and more
+     * @param challengers are tried in turn, the latest log first
      */
-    Optional<Integer> winner(Replicas incumbents, Replicas others) {
-        int best = incumbents.get(0);
-        if (incumbents.size() + others.size() == 1) {
-            return Optional.of(best);
+    Optional<Integer> winner(int incumbent, Replicas challengers) {
+        if (challengers.isEmpty()) {
+            return Optional.of(incumbent);
         }
-        incumbents.union(others).stream().forEach(this::end);
+        Replicas.of(incumbent).union(challengers).stream().forEach(this::end);
         if (isWaiting) {
             return Optional.empty();
         }
-        List<Integer> latestFirst = others.stream()
+        List<Integer> latestFirst = challengers.stream()
                 .boxed()
                 .sorted(Comparator.comparing(this::end, LATEST_FIRST))
                 .toList();
-        for (int challenger : incumbents.union(Replicas.of(latestFirst)).toList()) {
+        int best = incumbent;
+        for (int challenger : latestFirst) {
             if (!isWaiting && hasMore(challenger, best)) {
                 best = challenger;
             }
         }
         if (!isWaiting) {
-            queryAgainIfOlder(incumbents.get(0), best);
+            queryAgainIfOlder(incumbent, best);
         }
         return isWaiting ? Optional.empty() : Optional.of(best);
     }
@@ -79,39 +97,36 @@ final class LogContest {
         if (longer.offset() <= shorter.offset() || shorter.equals(LogEnd.DENIED)) {
             return false;
         }
-        if (shorter.epoch() <= LogEnd.NO_EPOCH || longer.epoch() <= LogEnd.NO_EPOCH) {
-            // A member of the ISR has every committed record unless it has lost its tail, and then it is the shorter
-            // one.
-            return shorter.offset() == 0 || builder.state(partition).isr().contains(challenger);
-        }
-        boolean hasSameEpoch = longer.epoch() == shorter.epoch()
-                || (longer.epoch() > shorter.epoch()
-                        && response(new Subject(challenger, shorter.offset()))
-                                .withoutChecksum()
-                                .equals(shorter));
-        return hasSameEpoch
-                && (builder.state(partition).isr().contains(challenger)
-                        || !batchesMayDiffer(challenger, other, shorter.offset()));
-    }
-
-    /**
-     * Under Kafka's controller a leader can lose its tail unnoticed, and then commit other records in the same epoch. A replica outside the
-     * ISR may still have the old tail, which only the batches themselves show. A broker that has not responded has shown nothing.
-     */
-    private boolean batchesMayDiffer(int first, int second, long limit) {
-        LogEnd ofFirst = response(new Subject(first, limit));
-        LogEnd ofSecond = response(new Subject(second, limit));
-        if (ofFirst.equals(LogEnd.DENIED) || ofSecond.equals(LogEnd.DENIED)) {
+        if (shorter.hasNothingBelow(shorter.offset())) {
             return true;
         }
-        return ofFirst.checksum().isPresent()
-                && ofSecond.checksum().isPresent()
-                && !ofFirst.checksum().equals(ofSecond.checksum());
+        if (longer.hasNothingBelow(shorter.offset())) {
+            // The challenger has deleted these offsets. Only a later epoch can have written other records to them.
+            return shorter.epoch() != LogEnd.EPOCH_NOT_REPORTED && shorter.epoch() <= longer.epoch();
+        }
+        return shorter.epoch() > LogEnd.NO_EPOCH
+                && shorter.epoch() <= longer.epoch()
+                && haveSameRecordBelow(shorter, challenger, other);
     }
 
     /**
-     * A Kafka broker whose session has expired continues to lead, so its log may have grown since its response, and a winner from outside the ISR may only
-     * have copied a part of that.
+     * Whether both logs have the same record where the shorter one ends. The epochs alone do not show it: under Kafka's
+     * controller a leader can lose its tail unnoticed, and then write other records in the same epoch. Only if compaction
+     * has changed a batch, so that it has no checksum to compare, do the epochs decide.
+     */
+    private boolean haveSameRecordBelow(LogEnd end, int first, int second) {
+        LogEnd ofFirst = response(new Subject(first, end.offset()));
+        LogEnd ofSecond = response(new Subject(second, end.offset()));
+        return Stream.of(ofFirst, ofSecond)
+                        .allMatch(each -> each.epoch() == end.epoch() && each.offset() == end.offset())
+                && (ofFirst.checksum().isEmpty()
+                        || ofSecond.checksum().isEmpty()
+                        || ofFirst.checksum().equals(ofSecond.checksum()));
+    }
+
+    /**
+     * The incumbent may have responded before it learned that it no longer leads. Its log may then have grown since, and
+     * the winner may have copied only a part of that.
      */
     private void queryAgainIfOlder(int incumbent, int winner) {
         Subject whole = wholeLogOf(incumbent);
@@ -124,31 +139,32 @@ final class LogContest {
         }
     }
 
-    /** Whether the responses so far show that two logs are equal. */
-    boolean haveSameLog(int first, int second) {
-        Optional<LogEnd> end = probe(wholeLogOf(first)).flatMap(Probe::end);
-        return end.filter(known -> known.offset() == 0 || known.epoch() > LogEnd.NO_EPOCH)
-                        .isPresent()
-                && end.equals(probe(wholeLogOf(second)).flatMap(Probe::end));
+    /** Warns of the replicas that may have records which the winner lacks. */
+    void warnOfPossibleLoss(int winner, Replicas replicas) {
+        long winnersEnd = reportedEnd(winner).orElse(0L);
+        Replicas unproven =
+                replicas.without(winner).filter(id -> reportedEnd(id).orElse(Long.MAX_VALUE) > winnersEnd);
+        if (!unproven.isEmpty()) {
+            builder.warnOfPartition("Elected broker " + winner + " as the leader of partition " + partition
+                    + " without the logs of the replicas " + unproven
+                    + ", which are unknown or not proven to contain its log."
+                    + " Records that exist only on those replicas are lost.");
+        }
+    }
+
+    private Optional<Long> reportedEnd(int brokerId) {
+        return comparison
+                .probe(wholeLogOf(brokerId))
+                .flatMap(Probe::end)
+                .filter(end -> !end.equals(LogEnd.DENIED))
+                .map(LogEnd::offset);
     }
 
     /** Whether the broker has not responded to its latest query within the wait. */
-    boolean hasTimedOut(int brokerId) {
+    private boolean hasTimedOut(int brokerId) {
         return latestProbe(brokerId)
                 .filter(probe -> probe.end().isEmpty() && hasExpired(probe))
                 .isPresent();
-    }
-
-    /** Whether only a missing right hides that the challenger's log may contain the other one, and more. */
-    boolean mayHaveMore(int challenger, int other) {
-        if (hasTimedOut(challenger) || hasTimedOut(other)) {
-            return false;
-        }
-        LogEnd longer = end(challenger);
-        LogEnd shorter = end(other);
-        boolean lacksEpochs =
-                longer.epoch() == LogEnd.EPOCH_NOT_REPORTED || shorter.epoch() == LogEnd.EPOCH_NOT_REPORTED;
-        return longer.equals(LogEnd.DENIED) || (lacksEpochs && longer.offset() > shorter.offset());
     }
 
     private LogEnd end(int brokerId) {

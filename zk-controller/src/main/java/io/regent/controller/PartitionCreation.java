@@ -133,7 +133,7 @@ record PartitionCreation(Term term) {
         for (Replicas replicas : added) {
             PartitionId partition = new PartitionId(topic, number++);
             builder.edit().setAssignment(partition, Assignment.of(replicas));
-            new LeaderAndIsrRules(builder, now, Restarts.NONE, partition).create();
+            new ElectionRules(builder, now, partition).create();
         }
     }
 

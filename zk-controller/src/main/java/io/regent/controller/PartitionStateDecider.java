@@ -53,7 +53,7 @@ final class PartitionStateDecider {
             return;
         }
         if (!state.exists()) {
-            new LeaderAndIsrRules(builder, image, restarts, partition).create();
+            new ElectionRules(builder, image, partition).create();
         } else {
             decideLeaderAndIsr(partition);
         }
@@ -61,9 +61,17 @@ final class PartitionStateDecider {
     }
 
     private void decideLeaderAndIsr(PartitionId partition) {
-        new LeaderAndIsrRules(builder, image, restarts, partition).apply(outcomes);
-        if (!builder.state(partition).hasLeader()) {
-            new LogElection(builder, image, settings, partition).advance(false);
+        PartitionState before = builder.state(partition);
+        // A step may decide a partition several times. A broker that it has just elected must not count as crashed
+        // again.
+        boolean isFirst =
+                restarts.hasCrashes() && before.equals(builder.edit().base().state(partition));
+        new ElectionRules(builder, image, partition).apply(isFirst ? restarts : Restarts.NONE, outcomes);
+        PartitionState after = builder.state(partition);
+        if (!after.hasLeader()) {
+            new ElectionRules(builder, image, partition).electByLogs(settings, false);
+        } else if (after.equals(before)) {
+            new LateIsrAddition(builder, image, restarts).fence(partition, after);
         }
     }
 
@@ -77,10 +85,7 @@ final class PartitionStateDecider {
                 && state.exists()
                 && state.isr().contains(state.leader())
                 && !assignment.isReassigning()
-                && isOnline(state.isr(), assignment.replicas())
-                && (!image.hasClaims()
-                        || image.claims(new PartitionId(topic.name(), partition))
-                                .isEmpty());
+                && isOnline(state.isr(), assignment.replicas());
     }
 
     /**
@@ -114,6 +119,10 @@ final class PartitionStateDecider {
      * epoch rises, so that its replicas accept the LeaderAndIsr. Not for topics that are being deleted.
      */
     void reassign(PartitionId partition, Assignment wanted) {
+        if (restarts.hasCrashes() && builder.state(partition).exists()) {
+            // Crashed members leave the ISR first, or the reassignment could end with only their logs.
+            decideLeaderAndIsr(partition);
+        }
         Assignment ended = isComplete(partition, wanted) ? Assignment.of(wanted.target()) : wanted;
         if (wanted.onlyRemoves() && !ended.isReassigning()) {
             dropFormerOrder(partition);
@@ -128,11 +137,11 @@ final class PartitionStateDecider {
             return;
         }
         if (!state.exists()) {
-            new LeaderAndIsrRules(builder, image, restarts, partition).create();
+            new ElectionRules(builder, image, partition).create();
             return;
         }
         Reason reason = next.isReassigning() ? Reason.REASSIGNING : Reason.REASSIGNED;
-        LeaderElection.reassigned(leaderOrder(replicas), state, trusted(partition), reason)
+        LeaderElection.reassigned(leaderOrder(replicas), state, eligible(partition), reason)
                 .ifPresent(result -> builder.elect(partition, result));
         decideLeaderAndIsr(partition);
     }
@@ -168,9 +177,8 @@ final class PartitionStateDecider {
     private boolean isComplete(PartitionId partition, Assignment assignment) {
         PartitionState state = builder.state(partition);
         Replicas target = assignment.target();
-        return state.exists()
+        return state.hasLeader()
                 && state.isr().containsAll(target)
-                && target.stream().noneMatch(builder.claims(partition).doubtful()::contains)
                 && target.stream().anyMatch(eligible(partition));
     }
 
@@ -199,12 +207,6 @@ final class PartitionStateDecider {
                             partition,
                             assignment.withStopping(assignment.stopping().without(broker)));
         }
-    }
-
-    /** Whether a replica may lead if it is in the ISR. */
-    private IntPredicate trusted(PartitionId partition) {
-        Replicas doubtful = builder.claims(partition).doubtful();
-        return id -> image.isReplicaEligible(id, partition) && !doubtful.contains(id);
     }
 
     private IntPredicate eligible(PartitionId partition) {

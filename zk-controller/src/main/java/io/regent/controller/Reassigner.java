@@ -201,12 +201,6 @@ final class Reassigner {
             return invalid("None of the replicas " + next.replicas() + " is in the ISR " + state.isr()
                     + ": acknowledged records would be lost.");
         }
-        Replicas removed = state.isr().without(next.replicas());
-        Replicas kept = state.isr().without(removed);
-        if (!removed.isEmpty() && now.claims(partition).doubtful().containsAll(kept) && state.exists()) {
-            return invalid("The replicas " + kept + " did not stop cleanly, so the replicas " + removed
-                    + " may have acknowledged records that they lack. Wait until " + partition + " has a leader.");
-        }
         return Outcome.OK;
     }
 

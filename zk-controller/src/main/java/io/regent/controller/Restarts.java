@@ -3,10 +3,7 @@ package io.regent.controller;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
-import io.regent.metadata.LeaderClaims;
-import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +11,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The registrations that no controller has handled yet, and which of them follow a crash. A broker that has stopped cleanly, or has only
@@ -26,7 +25,6 @@ final class Restarts {
     private final List<BrokerRegistration> unhandled;
     private final KnownBrokers known;
     private final Set<Integer> crashed = new TreeSet<>();
-    private final Set<Integer> bounced = new TreeSet<>();
 
     private Restarts(Collection<BrokerRegistration> registered, KnownBrokers known, boolean findsCrashes) {
         this.unhandled = registered.stream()
@@ -40,11 +38,7 @@ final class Restarts {
 
     /** Finds the restarts among the registrations that have appeared during a term. */
     static Restarts among(Collection<BrokerRegistration> arrived, ClusterImage before) {
-        Restarts restarts = new Restarts(arrived, before.knownBrokers(), true);
-        restarts.unhandled.stream()
-                .filter(broker -> broker.mark().isEmpty() && before.isLive(broker.id()))
-                .forEach(broker -> restarts.bounced.add(broker.id()));
-        return restarts;
+        return new Restarts(arrived, before.knownBrokers(), true);
     }
 
     /**
@@ -74,58 +68,38 @@ final class Restarts {
         return !crashed.isEmpty() && crashed.contains(brokerId);
     }
 
-    /** Whether the broker is Kafka's, and has begun a new session since the controller last saw it live. */
-    boolean hasBounced(int brokerId) {
-        return bounced.contains(brokerId);
+    boolean hasCrashes() {
+        return !crashed.isEmpty();
     }
 
-    /**
-     * Marks the replicas of the brokers that have crashed as doubtful, and makes the registrations known. The step must then decide all
-     * their partitions.
-     */
+    /** Makes the registrations known. The step must then decide all partitions of the brokers that have crashed. */
     void handle(DecisionBuilder builder, ClusterImage image) {
         SortedMap<Integer, KnownBrokers.Entry> entries = new TreeMap<>(known.brokers());
-        boolean hasUnreadableTopic =
-                !crashed.isEmpty() && image.topics().stream().anyMatch(TopicImage::isUnreadable);
         for (BrokerRegistration broker : unhandled) {
-            if (!hasCrashed(broker.id()) || markDoubtful(builder, image, broker.id(), hasUnreadableTopic)) {
-                entries.put(broker.id(), new KnownBrokers.Entry(broker.epoch(), KnownBrokers.UNKNOWN_MIN_ISR));
+            int id = broker.id();
+            boolean mayHaveLostRecords = hasCrashed(id)
+                    && (known.entry(id).isPresent() || statesOf(id, image).anyMatch(PartitionState::exists));
+            if (mayHaveLostRecords) {
+                builder.restarted(id);
+            }
+            if (!mayHaveLostRecords || !mayHaveHiddenReplica(id, image)) {
+                entries.put(id, new KnownBrokers.Entry(broker.epoch(), KnownBrokers.UNKNOWN_MIN_ISR));
             }
         }
         entries.keySet().removeIf(id -> !image.isRegistered(id) && !image.hostsAny(id));
         builder.setKnownBrokers(entries);
     }
 
-    /**
-     * Marks the broker as doubtful in each of its ISRs. Returns false if an unreadable znode may hide a replica; the
-     * term that follows the znode's repair then has to handle the crash.
-     */
-    private boolean markDoubtful(
-            DecisionBuilder builder, ClusterImage image, int brokerId, boolean hasUnreadableTopic) {
-        boolean hasRunBefore = known.entry(brokerId).isPresent();
-        boolean isHidden = hasUnreadableTopic;
-        for (TopicImage topic : image.topicsOf(brokerId)) {
-            for (int number = 0; number < topic.partitionCount(); number++) {
-                PartitionState state = topic.state(number);
-                if (!topic.assignment(number).replicas().contains(brokerId)) {
-                    continue;
-                }
-                isHidden |= state.isUnreadable();
-                hasRunBefore |= state.exists();
-                if (state.isr().contains(brokerId) && !image.isBeingDeleted(topic.name())) {
-                    PartitionId partition = new PartitionId(topic.name(), number);
-                    LeaderClaims claims = builder.claims(partition);
-                    builder.edit()
-                            .setClaims(
-                                    partition,
-                                    new LeaderClaims(
-                                            claims.kafkaIsr(), claims.doubtful().union(Replicas.of(brokerId))));
-                }
-            }
-        }
-        if (hasRunBefore) {
-            builder.restarted(brokerId);
-        }
-        return !hasRunBefore || !isHidden;
+    /** If an unreadable znode may hide a replica, the term that follows the znode's repair has to handle the crash. */
+    private static boolean mayHaveHiddenReplica(int brokerId, ClusterImage image) {
+        return image.topics().stream().anyMatch(TopicImage::isUnreadable)
+                || statesOf(brokerId, image).anyMatch(PartitionState::isUnreadable);
+    }
+
+    private static Stream<PartitionState> statesOf(int brokerId, ClusterImage image) {
+        return image.topicsOf(brokerId).stream()
+                .flatMap(topic -> IntStream.range(0, topic.partitionCount())
+                        .filter(number -> topic.assignment(number).replicas().contains(brokerId))
+                        .mapToObj(topic::state));
     }
 }

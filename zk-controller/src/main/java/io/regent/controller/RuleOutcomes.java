@@ -1,7 +1,5 @@
 package io.regent.controller;
 
-import io.regent.controller.decision.Reason;
-import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.Replicas;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,7 +7,7 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /**
- * The outcomes of {@link LeaderAndIsrRules} in one step. A broker with many partitions has far fewer different lists of replicas, so most
+ * The outcomes of {@link ElectionRules} in one step. A broker with many partitions has far fewer different lists of replicas, so most
  * partitions reuse the outcome of an earlier one. Used by one thread, for one image.
  */
 final class RuleOutcomes {
@@ -17,7 +15,7 @@ final class RuleOutcomes {
     private static final int MAX_KEPT = 50_000;
 
     /** Everything that the rules read of a partition, as long as no replica is in a failed log directory. */
-    record Input(Replicas replicas, int leader, Replicas isr, LeaderClaims claims, OptionalInt topicMinIsr) {
+    record Input(Replicas replicas, int leader, Replicas isr, Replicas crashed, OptionalInt topicMinIsr) {
         // Written out for the reason given in PartitionState.
         @Override
         public boolean equals(Object other) {
@@ -25,7 +23,7 @@ final class RuleOutcomes {
                     && replicas.equals(that.replicas)
                     && leader == that.leader
                     && isr.equals(that.isr)
-                    && claims.equals(that.claims)
+                    && crashed.equals(that.crashed)
                     && topicMinIsr.equals(that.topicMinIsr);
         }
 
@@ -35,8 +33,7 @@ final class RuleOutcomes {
         }
     }
 
-    /** @param kafkaIsr see {@link KafkaIsr} */
-    record Outcome(int leader, Replicas isr, Replicas kafkaIsr, Reason reason) {}
+    record Outcome(int leader, Replicas isr) {}
 
     private final Map<Input, Outcome> kept = new HashMap<>();
 

@@ -20,15 +20,9 @@ record Takeover(ControllerSettings settings, Term term, MisplacedReplicas mispla
         DecisionBuilder builder = new DecisionBuilder(loaded, term);
         TopicDeletions.settleLoaded(builder, loaded, settings);
         ClusterProtocol.settleLoaded(builder, loaded);
-        event.history().removeOutdated(builder.edit(), loaded);
         Restarts restarts = Restarts.atTakeover(loaded);
-        if (loaded.hosts().stream().anyMatch(restarts::hasCrashed)) {
-            // The cluster has had no controller for as long as a restart takes. So the order in which the brokers
-            // failed is unknown.
-            builder.edit().setUnconfirmed(loaded.hosts());
-        }
         restarts.handle(builder, builder.image());
-        builder.queryUnknownSettings(loaded.brokers().values(), builder.image());
+        builder.queryUnknownSettings(loaded.brokers().values());
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings, restarts);
         Reassignments.startRequested(builder, decider, loaded);
         ClusterImage begun = builder.image();

@@ -104,7 +104,6 @@ record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas mi
         switch (kind(now, seen)) {
             case CREATED, REPLACED -> {
                 TopicImage found = seen.found().orElseThrow();
-                builder.edit().removeClaims(found.name());
                 if (!found.id().isPresent()
                         && !seen.isUnreadable()
                         && now.protocol().hasTopicIds()) {
@@ -123,7 +122,7 @@ record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas mi
                 builder.warn("topic " + seen.name()
                         + ": another ZooKeeper client deleted its znode; the controller drops the topic");
                 // What is left to do for its deletion is to remove the marker.
-                builder.edit().removeClaims(seen.name()).removeDeletion(seen.name());
+                builder.edit().removeDeletion(seen.name());
             }
             case NONE -> {}
         }

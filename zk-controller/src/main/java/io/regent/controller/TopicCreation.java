@@ -203,7 +203,7 @@ record TopicCreation(ControllerSettings settings, Term term, OptionalInt unregis
         ClusterImage image = now.suspected().isEmpty() ? now : builder.image();
         for (int number = 0; number < assignments.size(); number++) {
             PartitionId partition = new PartitionId(topic.name(), number);
-            new LeaderAndIsrRules(builder, image, Restarts.NONE, partition).create();
+            new ElectionRules(builder, image, partition).create();
         }
     }
 }

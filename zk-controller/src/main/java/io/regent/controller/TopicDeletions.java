@@ -161,10 +161,7 @@ record TopicDeletions(ControllerSettings settings, Term term) {
     }
 
     private static void end(DecisionBuilder builder, TopicImage topic, TopicDeletion progress) {
-        builder.edit()
-                .removeClaims(topic.name())
-                .removeTopic(topic.name())
-                .putDeletion(topic.name(), progress.done(topic.id()));
+        builder.edit().removeTopic(topic.name()).putDeletion(topic.name(), progress.done(topic.id()));
     }
 
     /** Brokers went offline. A deletion completes if it waited only for replicas on them that a reassignment had removed. */

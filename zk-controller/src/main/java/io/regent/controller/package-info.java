@@ -3,7 +3,7 @@
  * uses no ZooKeeper, network, Kafka classes, threads, clock or randomness.
  *
  * <p>Begin with {@code Controller}, which names the class that handles each event. {@code PartitionStateDecider},
- * {@code LeaderAndIsrRules} and {@code LeaderElection} choose leaders and ISRs. {@code MoveState} describes how the
+ * {@code ElectionRules} and {@code LeaderElection} choose leaders and ISRs. {@code MoveState} describes how the
  * moves of a plan are executed.
  */
 package io.regent.controller;

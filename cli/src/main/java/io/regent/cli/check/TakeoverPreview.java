@@ -122,8 +122,8 @@ final class TakeoverPreview {
                                 .filter(change -> change.reason() == Reason.UNCLEAN)
                                 .map(Decision.Change::partition),
                         compared.stream()
-                                .filter(partition -> image.claims(partition).isEmpty()
-                                        && image.state(partition).isr().stream().noneMatch(image::isLive)))
+                                .filter(partition ->
+                                        image.state(partition).isr().stream().noneMatch(image::isLive)))
                 .toList();
         if (!unclean.isEmpty()) {
             return Optional.of(Findings.ofKey(

@@ -106,7 +106,7 @@ final class LeaveCommand implements Callable<Integer> {
         }
         ClusterImage image = cluster.imageWithoutSilentBrokers(stored.marks());
         Recovery recovery = Recovery.of(
-                ids, image, image.storesClaims() && stored.controllerKind() == OperationZnodes.ControllerKind.REGENT);
+                ids, image, image.storesHistory() && stored.controllerKind() == OperationZnodes.ControllerKind.REGENT);
         if (!recovery.isComplete()) {
             progress.update("Waiting for " + recovery.missing());
         }

@@ -182,7 +182,7 @@ public final class OperatedCluster implements AutoCloseable {
         return image(read().marks());
     }
 
-    /** Reads all brokers and topics, with the known brokers and the claims. That takes seconds in a large cluster. */
+    /** Reads all brokers and topics, with the known brokers. That takes seconds in a large cluster. */
     public ClusterImage image(BrokerMarks marks) {
         Reads reads = new Reads();
         // The readers set watches, which end with their session.

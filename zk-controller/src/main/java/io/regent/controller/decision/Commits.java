@@ -2,8 +2,6 @@ package io.regent.controller.decision;
 
 import io.regent.controller.event.ControllerResponse;
 import io.regent.metadata.ClusterDelta;
-import io.regent.metadata.PartitionGroup;
-import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.TopicImage;
 import java.util.ArrayDeque;
@@ -44,7 +42,6 @@ public final class Commits implements Iterator<Commit> {
     private final ClusterDelta delta;
     private final BrokerNotifications notifications;
     private final PartitionSet touched;
-    private final ClaimWrites claims;
     /** The parts of the decision, which add their commits one after another. Each topic is one part. */
     private final Iterator<Runnable> parts;
     /** The commits of the current part that are not consumed yet. */
@@ -52,9 +49,6 @@ public final class Commits implements Iterator<Commit> {
 
     private List<Write> writes = new ArrayList<>();
     private int bytes;
-
-    /** How many writes of claims the open commit gets when it is closed. */
-    private int reservedWrites;
 
     private int changedInPortion;
     /** How many of the writes are states of partitions that keep their leader. */
@@ -71,18 +65,17 @@ public final class Commits implements Iterator<Commit> {
         this.delta = decision.delta();
         this.notifications = new BrokerNotifications(decision, unregistered);
         this.touched = delta.partitions();
-        this.claims = new ClaimWrites(delta);
         Set<Integer> restarted = decision.followUps().restarted();
         this.portion = isHandover(decision)
                 ? Math.max(SMALLEST_PORTION, Math.ceilDiv(touched.size(), HANDOVER_PORTIONS))
                 : Integer.MAX_VALUE;
         this.parts = Stream.of(
                         Stream.<Runnable>of(() -> add(List.of(), notifications.controllerAndBrokers())),
-                        Stream.<Runnable>of(() -> addKnownBrokersExcept(restarted)),
+                        Stream.<Runnable>of(() -> put(ZnodeChanges.ofKnownBrokersExcept(restarted, delta))),
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofFormerOrders(delta), notifications.none())),
                         delta.topics().stream().<Runnable>map(name -> () -> addTopic(name)),
                         delta.topics().stream().<Runnable>map(name -> () -> addPartitions(name, false)),
-                        Stream.<Runnable>of(this::close, this::addRemainingClaims, this::close),
+                        Stream.<Runnable>of(this::close),
                         // A requested reassignment is removed only after all of its effects are written.
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofRequests(delta), notifications.none())),
                         delta.topics().stream()
@@ -129,19 +122,6 @@ public final class Commits implements Iterator<Commit> {
         return made.remove();
     }
 
-    /** The next term trusts all claims that it finds beside this term's known brokers, so void claims are deleted first. */
-    private void addKnownBrokersExcept(Set<Integer> restarted) {
-        List<Write> known = ZnodeChanges.ofKnownBrokersExcept(restarted, delta);
-        List<Write> deletes = claims.deleteVoid();
-        if (deletes.isEmpty()) {
-            put(known);
-        } else {
-            deletes.forEach(delete -> put(List.of(delete)));
-            close();
-            add(new Commit(known, notifications.none(), false, false, true));
-        }
-    }
-
     private void addTopic(String name) {
         Optional<TopicImage> topic = delta.after().topic(name);
         if (topic.isPresent()) {
@@ -172,13 +152,7 @@ public final class Commits implements Iterator<Commit> {
                     reserveInPortion(1);
                     changedInPortion++;
                 }
-                PartitionId partition = new PartitionId(name, number);
-                if (claims.hasAny() && claims.concerns(partition)) {
-                    putWithClaims(state, PartitionGroup.of(partition));
-                    claims.add(partition);
-                } else {
-                    put(state);
-                }
+                put(state);
                 followerWrites += withNewLeader ? 0 : state.size();
                 partitions.add(name, number);
             }
@@ -193,33 +167,15 @@ public final class Commits implements Iterator<Commit> {
         }
     }
 
-    private void addRemainingClaims() {
-        for (PartitionGroup group : claims.rest()) {
-            putWithClaims(List.of(), group);
-            claims.addAll(group);
-        }
-    }
-
     /** Adds writes that belong together to the open commit, or begins a new commit if they no longer fit. */
     private void put(List<Write> together) {
         int size = sizeBytes(together);
-        closeUnlessRoomFor(together.size(), size);
-        writes.addAll(together);
-        bytes += size;
-    }
-
-    /** As {@link #put}, but also reserves room for this group's claims in the same commit. */
-    private void putWithClaims(List<Write> together, PartitionGroup group) {
-
-        closeUnlessRoomFor(together.size(), sizeBytes(together));
-        if (!claims.isOpen(group)) {
-            int claimBytes = claims.maxBytes(group);
-            closeUnlessRoomFor(together.size() + 1, sizeBytes(together) + claimBytes);
-            reservedWrites++;
-            bytes += claimBytes;
+        if (writes.size() + together.size() > WriteLimits.MAX_COMMIT_WRITES
+                || bytes + size > WriteLimits.MAX_COMMIT_BYTES) {
+            close();
         }
         writes.addAll(together);
-        bytes += sizeBytes(together);
+        bytes += size;
     }
 
     private static int sizeBytes(List<Write> together) {
@@ -230,29 +186,14 @@ public final class Commits implements Iterator<Commit> {
         return size;
     }
 
-    private void closeUnlessRoomFor(int count, int size) {
-        if (writes.size() + reservedWrites + count > WriteLimits.MAX_COMMIT_WRITES
-                || bytes + size > WriteLimits.MAX_COMMIT_BYTES) {
-            close();
-        }
-    }
-
     private void close() {
         close(false);
     }
 
     private void close(boolean endsPortion) {
         boolean followersOnly = !writes.isEmpty() && followerWrites == writes.size();
-        List<Write> claimWrites = claims.close();
-        boolean overwritesClaims = !claimWrites.stream().allMatch(Write.Create.class::isInstance);
-        writes.addAll(claimWrites);
         add(new Commit(
-                writes,
-                notifications.of(partitions.build(), deletionsBegun),
-                followersOnly,
-                endsPortion,
-                overwritesClaims));
-        reservedWrites = 0;
+                writes, notifications.of(partitions.build(), deletionsBegun), followersOnly, endsPortion, false));
         writes = new ArrayList<>();
         deletionsBegun = new ArrayList<>();
         bytes = 0;

@@ -6,11 +6,9 @@ public enum Reason {
     LEADER_GONE("the leader is offline: elected the first live replica in the ISR"),
     LEADER_BACK("the partition had no leader: elected the first live replica in the ISR"),
     LOGS_COMPARED(
-            "the ISR restarted after a crash: elected its first live member, or a replica that has all of its log and more"),
+            "the last member of the ISR did not start from a clean shutdown: elected it, or a replica that has all of its log and more"),
     UNCLEAN(
             "unclean election: elected the first live replica, or one that has all of its log and more; records may be lost"),
-    LOG_COMPLETE(
-            "a replica has all that the ISR has: added it to the ISR while the partition waits for other replicas"),
     NO_ELIGIBLE_REPLICA("no live replica is eligible to lead"),
     FOLLOWER_GONE("a follower is offline: removed it from the ISR"),
     FOLLOWER_RESTARTED("a follower restarted: bumped the leader epoch to fence a pending request to add it to the ISR"),

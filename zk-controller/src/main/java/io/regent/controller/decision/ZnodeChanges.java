@@ -157,7 +157,7 @@ public final class ZnodeChanges {
     }
 
     private static List<Write> of(KnownBrokers known, ClusterDelta delta) {
-        return delta.after().storesClaims()
+        return delta.after().storesHistory()
                 ? List.of(new Write.Set(KnownBrokersZnode.PATH, KnownBrokersZnode.encode(known), Write.ANY_VERSION))
                 : List.of();
     }
@@ -234,7 +234,7 @@ public final class ZnodeChanges {
 
     private static List<Write> ofFormerOrders(
             ClusterDelta delta, SortedMap<PartitionId, Replicas> stored, SortedMap<PartitionId, Replicas> orders) {
-        if (!delta.after().storesClaims() || orders.equals(stored)) {
+        if (!delta.after().storesHistory() || orders.equals(stored)) {
             return List.of();
         }
         return List.of(

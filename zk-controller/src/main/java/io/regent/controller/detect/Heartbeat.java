@@ -30,6 +30,9 @@ final class Heartbeat {
 
         /** A peer that was dead, hung or silent responds again. */
         void respondsAgain();
+
+        /** The peer has responded to a heartbeat that was sent after this roll call began. */
+        void answered(long rollCall);
     }
 
     /** How many times per timeout the second connection is tried while the peer refuses it. */
@@ -57,6 +60,14 @@ final class Heartbeat {
     private Channel second;
     private long secondTriedMs;
 
+    /** The number of the latest roll call. */
+    private long rollCall;
+
+    /** The number of the latest roll call when the last heartbeat was sent on {@link #watched}. */
+    private long sentInRollCall;
+
+    private long answeredRollCall;
+
     Heartbeat(
             EventLoop loop,
             int brokerId,
@@ -79,10 +90,17 @@ final class Heartbeat {
         }
         watched = made;
         backsOff = false;
-        HeartbeatFrame.onResponse(made.pipeline(), () -> responded(made));
-        if (presumedDead || silent || state.waitingMs().isPresent()) {
-            state = state.waiting(SocketPeerWatch.nowMs());
-            sendRequest(made);
+        HeartbeatFrame.onResponse(made.pipeline(), () -> {
+            responded(made);
+            if (made == watched) {
+                answerRollCall();
+            }
+        });
+        if (presumedDead
+                || silent
+                || answeredRollCall < rollCall
+                || state.waitingMs().isPresent()) {
+            sendOnWatched(SocketPeerWatch.nowMs());
         }
         Handshake.whenClosed(made, rejected -> {
             if (watched != made) {
@@ -97,6 +115,29 @@ final class Heartbeat {
             }
             watched = null;
         });
+    }
+
+    /** A response that is already due may be older than the roll call, so the next heartbeat follows that response. */
+    void callRoll(long number) {
+        rollCall = number;
+        if (watched != null && sentInRollCall < number && state.waitingMs().isEmpty()) {
+            sendOnWatched(SocketPeerWatch.nowMs());
+        }
+    }
+
+    private void answerRollCall() {
+        if (sentInRollCall < rollCall) {
+            sendOnWatched(SocketPeerWatch.nowMs());
+        } else if (answeredRollCall < rollCall) {
+            answeredRollCall = rollCall;
+            listener.answered(rollCall);
+        }
+    }
+
+    private void sendOnWatched(long nowMs) {
+        state = state.waiting(nowMs);
+        sentInRollCall = rollCall;
+        sendRequest(watched);
     }
 
     /** An attempt to make the first connection failed. */
@@ -130,8 +171,7 @@ final class Heartbeat {
         long timeoutMs = timeouts.shortestMs();
         followHandshakes(nowMs);
         if (watched != null && state.isHeartbeatDue(nowMs, timeoutMs)) {
-            state = state.waiting(nowMs);
-            sendRequest(watched);
+            sendOnWatched(nowMs);
         }
         if (state.needsSecondConnection(nowMs, timeoutMs) && isSecondDue(nowMs, timeoutMs)) {
             closeSecond();

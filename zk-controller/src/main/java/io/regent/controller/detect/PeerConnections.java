@@ -133,6 +133,11 @@ final class PeerConnections {
         }
 
         @Override
+        public void answered(long rollCall) {
+            listener.reported(new PeerWatch.Answered(peer.id(), peer.epoch(), rollCall));
+        }
+
+        @Override
         public void respondsAgain() {
             if (reportedSilent) {
                 reportedSilent = false;
@@ -325,6 +330,10 @@ final class PeerConnections {
         nextAttempt.ifPresent(planned -> planned.cancel(false));
         nextAttempt =
                 closed ? Optional.empty() : Optional.of(loop.schedule(this::open, afterMs, TimeUnit.MILLISECONDS));
+    }
+
+    void callRoll(long number) {
+        heartbeat.ifPresent(each -> each.callRoll(number));
     }
 
     /** Sends and checks heartbeats. Called regularly, if heartbeats are enabled. */

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * A {@link PeerWatch} that keeps two TCP connections open to each peer: when a process dies, its kernel closes both at once and
  * refuses new ones. Heartbeats also detect a peer that hangs or is silent.
  *
- * <p>Any thread may call it. It has one event loop of its own. Without heartbeats, requests are only sent to a peer that was reported
- * dead, to see whether it responds.
+ * <p>Any thread may call it. It has one event loop of its own. Without heartbeats, requests are only sent in a roll call, and to a
+ * peer that was reported dead.
  */
 public final class SocketPeerWatch implements PeerWatch {
 
@@ -51,6 +51,9 @@ public final class SocketPeerWatch implements PeerWatch {
     private final DeathReportLimit limit = new DeathReportLimit();
     /** The silent peers that are not reported, because they have exceeded the {@link DeathReportLimit}. */
     private final Set<Integer> unreported = new HashSet<>();
+
+    /** The number of the latest roll call, or 0. */
+    private long rollCall;
 
     private Silence reportedSilence = Silence.NONE;
 
@@ -99,10 +102,22 @@ public final class SocketPeerWatch implements PeerWatch {
     public void watch(Collection<BrokerRegistration> peers) {
         Map<Integer, BrokerRegistration> wanted = new HashMap<>();
         peers.stream().filter(peer -> peer.id() != nodeId).forEach(peer -> wanted.put(peer.id(), peer));
+        executeUnlessClosed(() -> update(wanted));
+    }
+
+    @Override
+    public void callRoll(long number) {
+        executeUnlessClosed(() -> {
+            rollCall = number;
+            connections.values().forEach(peer -> peer.callRoll(number));
+        });
+    }
+
+    private void executeUnlessClosed(Runnable task) {
         try {
-            loop.execute(() -> update(wanted));
+            loop.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("Not watching {} peers: the failure detector is closed", wanted.size());
+            LOG.debug("Ignoring a call, because the failure detector is closed");
         }
     }
 
@@ -135,6 +150,7 @@ public final class SocketPeerWatch implements PeerWatch {
         previous.ifPresent(added::continueFrom);
         connections.put(peer.id(), added);
         publishState(peer.id());
+        added.callRoll(rollCall);
         added.open();
     }
 

@@ -15,6 +15,7 @@ import io.regent.metadata.ProducerIdBlock;
 import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.RequestedReassignments;
+import io.regent.metadata.RollCall;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.ZnodeCopy;
@@ -56,6 +57,10 @@ public sealed interface Event {
         public ClusterLoaded(ClusterImage loaded) {
             this(loaded, Collections.emptySortedMap());
         }
+
+        public ClusterLoaded withRollCall(RollCall latest) {
+            return new ClusterLoaded(loaded.edit().setRollCall(latest).image(), newIds, history, protocol);
+        }
     }
 
     /**
@@ -72,7 +77,8 @@ public sealed interface Event {
             List<BrokerRegistration> brokers,
             Set<Integer> suspected,
             List<BrokerRegistration> suspectedRegistrations,
-            Set<Integer> unreachable)
+            Set<Integer> unreachable,
+            RollCall rollCall)
             implements Event {
         public BrokersObserved {
             brokers = List.copyOf(brokers);
@@ -83,7 +89,7 @@ public sealed interface Event {
 
         /** All registered brokers are live. */
         public BrokersObserved(List<BrokerRegistration> brokers) {
-            this(brokers, Set.of(), List.of(), Set.of());
+            this(brokers, Set.of(), List.of(), Set.of(), RollCall.NONE);
         }
     }
 
@@ -272,7 +278,7 @@ public sealed interface Event {
     /** Each live broker has reported its {@code inter.broker.protocol.version}. Repeated after each change of the live brokers. */
     record ProtocolObserved(ProtocolLevel lowest) implements Event {}
 
-    /** The waits of log comparisons and of claims that began at this tick or before are over. See {@code FollowUps.timeoutTick}. */
+    /** The waits of log comparisons that began at this tick or before are over. See {@code FollowUps.timeoutTick}. */
     record ComparisonsTimedOut(long tick) implements Event {}
 
     /** It is time to see whether leaders should move back to preferred replicas. */

@@ -28,6 +28,7 @@ import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.RollCall;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import java.util.ArrayDeque;
@@ -42,6 +43,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
@@ -168,7 +170,8 @@ public final class SimulatedTakeover {
             int victim = cluster.brokers() - 1;
             brokers.removeIf(broker -> broker.registration().id() == victim);
             if (isSuspicion()) {
-                process(new Event.BrokersObserved(live(), Set.of(victim, cluster.brokers()), List.of(), Set.of()));
+                Set<Integer> dead = Set.of(victim, cluster.brokers());
+                process(new Event.BrokersObserved(live(), dead, List.of(), Set.of(), rollCall(dead)));
             }
             observeBrokers();
             startBroker(victim);
@@ -189,10 +192,18 @@ public final class SimulatedTakeover {
                 known.put(id, new KnownBrokers.Entry(id, 1));
             }
             return new Event.ClusterLoaded(
-                    found.edit().setSuspected(Set.of(dead.id()), List.of(dead)).image(),
+                    found.edit()
+                            .setSuspected(Set.of(dead.id()), List.of(dead))
+                            .setRollCall(rollCall(Set.of(dead.id())))
+                            .image(),
                     new TreeMap<>(),
-                    new StoredHistory(new KnownBrokers(epoch - 1, 0, known), new TreeMap<>(), Operations.NONE, true),
+                    new StoredHistory(new KnownBrokers(epoch - 1, 0, known), Operations.NONE, true),
                     Optional.empty());
+        }
+
+        private RollCall rollCall(Set<Integer> dead) {
+            return new RollCall(
+                    dead, live().stream().map(BrokerRegistration::id).collect(Collectors.toSet()));
         }
 
         private void addBroker(BrokerRegistration broker) {

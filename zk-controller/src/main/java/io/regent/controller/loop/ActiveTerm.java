@@ -56,6 +56,7 @@ final class ActiveTerm {
     private final Term term;
     private final Core core;
     private final LoopPorts ports;
+    private final Peers peers;
     private final TermObserver observer;
     private final CommitQueue commits;
     private final ComparisonTimer comparisonTimer;
@@ -98,6 +99,7 @@ final class ActiveTerm {
             Term term,
             Core core,
             LoopPorts ports,
+            Peers peers,
             CommitQueue.Delays delays,
             TermObserver observer,
             long recoveryTimeoutMs) {
@@ -105,6 +107,7 @@ final class ActiveTerm {
         this.term = term;
         this.core = core;
         this.ports = ports;
+        this.peers = peers;
         this.observer = observer;
         this.stateChangeLog = new StateChangeLog(term);
         this.pacer = new PlanPacer(term, ports, delays, this::add);
@@ -191,7 +194,7 @@ final class ActiveTerm {
 
     /** Whether {@link #step} has something to do and may do it now. */
     boolean canStep() {
-        boolean due = commits.hasMore() || !waiting.isEmpty() || isLogDue();
+        boolean due = commits.hasMore() || (waiting.isEmpty() ? isLogDue() : !peers.awaitsAnswers());
         return loaded && due && !commits.isFull() && !commits.isHeld();
     }
 
@@ -277,7 +280,11 @@ final class ActiveTerm {
      */
     private Decision decide(Waiting next) {
         try {
-            Decision decision = core.step(image, next.event());
+            // Answers to the roll call may have arrived while the first event waited for them.
+            Event event = next.event() instanceof Event.ClusterLoaded first
+                    ? first.withRollCall(peers.rollCall())
+                    : next.event();
+            Decision decision = core.step(image, event);
             SortedMap<PartitionId, String> violations = DecisionCheck.violations(decision);
             if (!violations.isEmpty()) {
                 throw new InvalidDecisionException(next.event(), violations);

@@ -9,7 +9,6 @@ import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.Standing;
 import io.regent.controller.port.StoreEvent;
-import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Optional;
 import java.util.Queue;
@@ -114,6 +113,7 @@ public final class ControllerLoop {
     private final Queue<Inbound> inbox = new ConcurrentLinkedQueue<>();
 
     private final CurrentPhase phase;
+    private final RollCalls rollCalls;
     private final Peers peers;
     private final Deregistrations deregistrations;
     private final DeathReports deathReports;
@@ -160,9 +160,11 @@ public final class ControllerLoop {
         this.timeline = new TermTimeline(settings.nodeId());
         this.clock = new TermClock(timeline, ports.timers(), metrics, history);
         this.phase = new CurrentPhase(ports.timers(), this::post);
+        this.rollCalls = new RollCalls(settings.nodeId(), ports.peers(), phase::afterInAnyPhase);
         this.peers = new Peers(
-                ports.peers(), nodes -> ports.link().nodesObserved(nodes, settings.candidacy() != Candidacy.NEVER));
-        peers.responded(settings.nodeId(), Long.MAX_VALUE);
+                ports.peers(),
+                rollCalls,
+                nodes -> ports.link().nodesObserved(nodes, settings.candidacy() != Candidacy.NEVER));
         this.deregistrations = new Deregistrations(ports.store(), peers);
         DeathListener deaths = new DeathListener();
         this.deathReports = new DeathReports(ports, phase, peers, deaths);
@@ -292,10 +294,6 @@ public final class ControllerLoop {
             case Inbound.FromClient client -> request(client);
             case Inbound.FromPeerWatch(PeerWatch.Report report) -> peerReport(report);
             case Inbound.Surveyed surveyed -> {
-                if (surveyed.survey().failure().isEmpty()) {
-                    BrokerRegistration broker = surveyed.survey().broker();
-                    peers.responded(broker.id(), broker.epoch());
-                }
                 fitness.surveyed(surveyed.survey());
                 protocolMayHaveChanged();
                 candidate.takeOverIfPreferred();
@@ -312,6 +310,10 @@ public final class ControllerLoop {
         switch (report) {
             case PeerWatch.Dead dead -> deathReports.died(dead);
             case PeerWatch.Revived revived -> deathReports.revived(revived);
+            case PeerWatch.Answered answer -> {
+                rollCalls.answered(answer);
+                addToTerm(peers.observation());
+            }
             case PeerWatch.Silence silence -> silentNodes.silent(silence);
         }
     }
@@ -533,6 +535,7 @@ public final class ControllerLoop {
                 term,
                 cores.of(term),
                 ports,
+                peers,
                 phase::after,
                 clock,
                 settings.controller().recoveryTimeoutMs());

@@ -6,6 +6,7 @@ import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
+import io.regent.metadata.RollCall;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +30,7 @@ final class Peers {
     private static final int NEVER = Integer.MAX_VALUE;
 
     private final PeerWatch watch;
+    private final RollCalls rollCalls;
     private final Consumer<List<BrokerRegistration>> whenObserved;
     /** The last registration of each node that is not gone. */
     private final Map<Integer, BrokerRegistration> watched = new TreeMap<>();
@@ -40,9 +43,6 @@ final class Peers {
 
     /** The nodes that the witnesses report as silent, but that keep their leaderships until their sessions end. */
     private final Set<Integer> unreachable = new TreeSet<>();
-
-    /** For each node, the last broker epoch in which this node has had a response from it or has detected its death. */
-    private final Map<Integer, Long> seenAlive = new HashMap<>();
 
     /** The brokers whose last registration had no mark. */
     private final Set<Integer> kafkaBrokers = new TreeSet<>();
@@ -59,12 +59,17 @@ final class Peers {
     private record Death(PeerWatch.Dead report, int removedInEpoch) {}
 
     /** @param whenObserved receives {@link #nodes} whenever registrations were read */
-    Peers(PeerWatch watch, Consumer<List<BrokerRegistration>> whenObserved) {
+    Peers(PeerWatch watch, RollCalls rollCalls, Consumer<List<BrokerRegistration>> whenObserved) {
         this.whenObserved = whenObserved;
         this.watch = watch;
+        this.rollCalls = rollCalls;
     }
 
     void brokersObserved(StoreEvent.BrokersObserved observed) {
+        // A registration that a controller has removed is a verdict too.
+        if (observed.deregistered().stream().anyMatch(id -> !deregistered.contains(id) && !isSuspected(id))) {
+            rollCalls.begin();
+        }
         brokers = observed.brokers();
         deregistered = observed.deregistered();
         knowsBrokers = true;
@@ -145,7 +150,26 @@ final class Peers {
                 live(),
                 suspected(brokers),
                 brokers.stream().filter(broker -> isSuspected(broker.id())).toList(),
-                unreachable);
+                unreachable,
+                rollCall());
+    }
+
+    RollCall rollCall() {
+        return new RollCall(
+                dead().stream()
+                        .filter(dead -> dead.sign() == PeerWatch.Sign.CLOSED_CONNECTIONS)
+                        .map(PeerWatch.Dead::brokerId)
+                        .collect(Collectors.toSet()),
+                live().stream()
+                        .filter(rollCalls::hasAnswered)
+                        .map(BrokerRegistration::id)
+                        .collect(Collectors.toSet()));
+    }
+
+    /** Whether decisions should wait, because answers to the roll call are expected at any moment. */
+    boolean awaitsAnswers() {
+        return rollCalls.isRecent()
+                && live().stream().anyMatch(broker -> !rollCalls.hasAnswered(broker) && !isUnreachable(broker.id()));
     }
 
     /** The brokers that are neither live nor gone. */
@@ -165,35 +189,22 @@ final class Peers {
         return ids;
     }
 
-    /**
-     * Returns the image with this node's own knowledge added: which brokers are suspected, and which have not been seen
-     * alive since they registered.
-     */
+    /** Returns the image with this node's own knowledge added: which brokers are suspected or unreachable. */
     ClusterImage withSuspicions(ClusterImage image) {
         Set<Integer> suspected = suspected(image.brokers().values());
         ImageEditor editor = image.edit();
         suspected.stream().filter(id -> image.broker(id).isPresent()).forEach(editor::removeBroker);
-        Set<Integer> unconfirmed = image.hosts();
-        unconfirmed.removeIf(id -> seenAlive.containsKey(id)
-                && image.broker(id)
-                        .filter(broker -> broker.epoch() > seenAlive.get(id))
-                        .isEmpty());
         return editor.setSuspected(suspected, image.brokers().values())
-                .setUnconfirmed(unconfirmed)
                 .setUnreachable(unreachable)
                 .image();
     }
 
-    void responded(int nodeId, long brokerEpoch) {
-        seenAlive.merge(nodeId, brokerEpoch, Math::max);
-    }
-
     void died(PeerWatch.Dead dead) {
+        rollCalls.begin();
         if (dead.sign() == PeerWatch.Sign.SILENCE) {
             silent.add(dead.brokerId());
         } else {
             deaths.put(dead.brokerId(), new Death(dead, NEVER));
-            responded(dead.brokerId(), dead.brokerEpoch());
         }
     }
 

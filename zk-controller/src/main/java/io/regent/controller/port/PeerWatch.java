@@ -24,6 +24,9 @@ public interface PeerWatch extends AutoCloseable {
         public void watch(Collection<BrokerRegistration> peers) {}
 
         @Override
+        public void callRoll(long number) {}
+
+        @Override
         public void close() {}
     };
 
@@ -50,6 +53,9 @@ public interface PeerWatch extends AutoCloseable {
 
     /** A node that was reported dead is alive: its process had paused, or could not be reached. */
     record Revived(int brokerId, long brokerEpoch) implements Report {}
+
+    /** A node has responded to a heartbeat that was sent after the roll call with this number began. */
+    record Answered(int brokerId, long brokerEpoch, long number) implements Report {}
 
     /**
      * A node that does not respond to this node.
@@ -109,6 +115,14 @@ public interface PeerWatch extends AutoCloseable {
      * gets new connections, but stays dead or silent until it responds on them.
      */
     void watch(Collection<BrokerRegistration> peers);
+
+    /**
+     * Sends a heartbeat to each node at once. Each registration that responds is reported as {@link Answered} once, also
+     * one that is watched only later.
+     *
+     * @param number positive, and higher than in earlier calls
+     */
+    void callRoll(long number);
 
     /** Whether {@link Silence} is ever reported. */
     default boolean reportsSilence() {

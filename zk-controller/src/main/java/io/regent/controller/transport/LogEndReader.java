@@ -21,7 +21,7 @@ import org.apache.kafka.common.requests.FetchResponse;
 
 /**
  * Reads where a broker's logs end, with requests that any replica serves. ListOffsets with the debugging replica id returns the log
- * end offset. A consumer's Fetch beyond the end returns where its last fetched epoch ends (KIP-595), which drives an {@link EpochSearch}
+ * start and end offsets. A consumer's Fetch beyond the end returns where its last fetched epoch ends (KIP-595), which drives an {@link EpochSearch}
  * and transfers no records. Brokers before Kafka 2.7 need the {@link LastBatchReader} instead, which also reads checksums.
  * Used once, on the connection's event loop.
  */
@@ -54,6 +54,7 @@ final class LogEndReader {
                             ? search().thenCompose(done -> readChecksums(questions))
                             : readLastBatches(questions);
                 })
+                .thenCompose(done -> readStarts())
                 .thenCompose(done -> dropTruncated());
     }
 
@@ -79,11 +80,24 @@ final class LogEndReader {
         }
     }
 
-    /** Leaves out logs that were truncated while their epochs were read. */
-    private CompletableFuture<SortedMap<PartitionId, LogEnd>> dropTruncated() {
-        List<PartitionId> reported = ends.keySet().stream()
+    private List<PartitionId> reported() {
+        return ends.keySet().stream()
                 .filter(partition -> !ends.get(partition).equals(LogEnd.DENIED))
                 .toList();
+    }
+
+    private CompletableFuture<Void> readStarts() {
+        return LogRequests.startOffsets(connection, reported())
+                .thenAccept(starts -> starts.forEach((partition, start) -> {
+                    if (!start.equals(LogEnd.DENIED)) {
+                        ends.computeIfPresent(partition, (same, end) -> end.startingAt(start.offset()));
+                    }
+                }));
+    }
+
+    /** Leaves out logs that were truncated while their epochs were read. */
+    private CompletableFuture<SortedMap<PartitionId, LogEnd>> dropTruncated() {
+        List<PartitionId> reported = reported();
         return LogRequests.endOffsets(connection, reported).thenApply(now -> {
             for (PartitionId partition : reported) {
                 if (!now.containsKey(partition)

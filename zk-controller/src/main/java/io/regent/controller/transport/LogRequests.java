@@ -34,10 +34,21 @@ final class LogRequests {
     /**
      * The log end offsets, which any replica reports to the debugging replica id.
      *
-     * @return ends without an epoch, or {@link LogEnd#DENIED}; lacks the partitions that the broker cannot report now
+     * @return offsets without an epoch, or {@link LogEnd#DENIED}; lacks the partitions that the broker cannot report now
      */
     static CompletableFuture<Map<PartitionId, LogEnd>> endOffsets(
             BrokerConnection connection, Collection<PartitionId> partitions) {
+        return offsets(connection, partitions, ListOffsetsRequest.LATEST_TIMESTAMP);
+    }
+
+    /** As {@link #endOffsets}, for the log start offsets. */
+    static CompletableFuture<Map<PartitionId, LogEnd>> startOffsets(
+            BrokerConnection connection, Collection<PartitionId> partitions) {
+        return offsets(connection, partitions, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+    }
+
+    private static CompletableFuture<Map<PartitionId, LogEnd>> offsets(
+            BrokerConnection connection, Collection<PartitionId> partitions, long timestamp) {
         Optional<Short> version = connection.version(ApiKeys.LIST_OFFSETS, LIST_OFFSETS_LOWEST);
         if (partitions.isEmpty() || version.isEmpty()) {
             return CompletableFuture.completedFuture(Map.of());
@@ -48,7 +59,7 @@ final class LogRequests {
                     .partitions()
                     .add(new ListOffsetsPartition()
                             .setPartitionIndex(partition.partition())
-                            .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
+                            .setTimestamp(timestamp));
         }
         ListOffsetsRequestData request = new ListOffsetsRequestData()
                 .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID)

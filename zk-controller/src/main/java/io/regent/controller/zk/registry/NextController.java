@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param noticesRestart whether it is sure to be Regent's and to remember which registrations were handled. Any other controller sees
  *     only the new registration, and lets the broker keep its roles although its logs may have lost records
- * @param hasOtherBrokers whether any other broker is registered
+ * @param hasOtherBrokers whether any other broker has a session, even if a controller has removed its registration
  */
 record NextController(boolean noticesRestart, boolean hasOtherBrokers) {
 
@@ -25,14 +25,23 @@ record NextController(boolean noticesRestart, boolean hasOtherBrokers) {
     static CompletableFuture<NextController> read(ZkHandle handle, int brokerId) {
         CompletableFuture<TermSeries> series = TermSeries.read(handle);
         return otherBrokers(handle, brokerId)
-                .thenCompose(others -> areMarked(handle, others)
-                        .thenCombine(
-                                series,
-                                (allRegent, terms) -> new NextController(
-                                        allRegent
-                                                && (terms.isFirst()
-                                                        || terms.inherited().isKept()),
-                                        !others.isEmpty())));
+                .thenCompose(others -> handle.children(RegistrationMarkZnode.PARENT)
+                        .thenCompose(marks -> {
+                            boolean hasOthers = !others.isEmpty()
+                                    || marks.stream()
+                                            .anyMatch(name -> RegistrationMarkZnode.brokerId(name)
+                                                            .orElse(brokerId)
+                                                    != brokerId);
+                            return areMarked(handle, others, marks)
+                                    .thenCombine(
+                                            series,
+                                            (allRegent, terms) -> new NextController(
+                                                    allRegent
+                                                            && (terms.isFirst()
+                                                                    || terms.inherited()
+                                                                            .isKept()),
+                                                    hasOthers));
+                        }));
     }
 
     private static CompletableFuture<List<Znode>> otherBrokers(ZkHandle handle, int brokerId) {
@@ -51,15 +60,14 @@ record NextController(boolean noticesRestart, boolean hasOtherBrokers) {
     }
 
     /** The marks are read after the registrations. A mark that is newer or gone by then is from a Regent broker that has just restarted. */
-    private static CompletableFuture<Boolean> areMarked(ZkHandle handle, List<Znode> registrations) {
-        return handle.children(RegistrationMarkZnode.PARENT).thenCompose(names -> {
-            List<String> paths = names.stream()
-                    .map(name -> RegistrationMarkZnode.PARENT + "/" + name)
-                    .toList();
-            return Calls.readAll(handle, paths, 1)
-                    .thenApply(marks ->
-                            registrations.stream().allMatch(registration -> isMarked(registration, names, marks)));
-        });
+    private static CompletableFuture<Boolean> areMarked(
+            ZkHandle handle, List<Znode> registrations, List<String> names) {
+        List<String> paths = names.stream()
+                .map(name -> RegistrationMarkZnode.PARENT + "/" + name)
+                .toList();
+        return Calls.readAll(handle, paths, 1)
+                .thenApply(
+                        marks -> registrations.stream().allMatch(registration -> isMarked(registration, names, marks)));
     }
 
     private static boolean isMarked(Znode registration, List<String> names, List<Optional<Znode>> marks) {

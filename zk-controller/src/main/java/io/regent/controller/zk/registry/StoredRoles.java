@@ -13,14 +13,15 @@ import io.regent.zk.client.Znode;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the partitions in which ZooKeeper gives a broker a role that every controller takes away when it notices that the broker is
- * gone: the broker leads, or shares the ISR with others. Znodes that cannot be parsed give no role. Session's thread only.
+ * Finds the partitions in which ZooKeeper gives a broker a certain role. Znodes that cannot be parsed give no role.
+ * Session's thread only.
  */
-record StoredRoles(ZkHandle handle, int brokerId) {
+record StoredRoles(ZkHandle handle, int brokerId, Predicate<PartitionState> isRole) {
 
     /** Enough to read thousands of topics in a second, and too few to delay a controller that is taking over. */
     private static final int TOPICS_IN_FLIGHT = 32;
@@ -70,9 +71,7 @@ record StoredRoles(ZkHandle handle, int brokerId) {
 
     private boolean hasRole(PartitionId partition, Znode znode) {
         try {
-            PartitionState state = PartitionStateZnode.decode(partition, znode.data(), znode.version());
-            return state.leader() == brokerId
-                    || (state.isr().contains(brokerId) && state.isr().size() > 1);
+            return isRole.test(PartitionStateZnode.decode(partition, znode.data(), znode.version()));
         } catch (BadZnodeException e) {
             return false;
         }

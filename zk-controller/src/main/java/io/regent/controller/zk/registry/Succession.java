@@ -1,5 +1,6 @@
 package io.regent.controller.zk.registry;
 
+import io.regent.controller.ElectionRules;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.PartitionId;
@@ -25,20 +26,21 @@ import org.slf4j.LoggerFactory;
  * <p>While the other process has a session:
  *
  * <ul>
- *   <li>If the other process stored a lock that this process holds, it is dead. Its registration is replaced at once if
- *       the {@link NextController} notices the restart. Otherwise this process waits for the end of that session,
- *       however long it takes.
+ *   <li>If the other process stored a lock that this process holds, it is dead. Its registration is replaced if the
+ *       {@link NextController} notices the restart, and no partition {@linkplain ElectionRules#delaysRegistration delays
+ *       the registration}. Otherwise this process waits for the end of that session, however long it takes.
  *   <li>If something else listens at its address, the other process is running or paused, and the id is taken.
  *   <li>Otherwise the other process may be dead or alive, as after a reboot. This process waits as long as the session
  *       of a dead process can last. If the session still exists then, the id is taken.
  * </ul>
  *
- * <p>If a controller has removed the registration of a process that is not shown to be alive, this process registers at
- * once.
+ * <p>If a controller has removed the registration of a process that is not shown to be alive, only its partitions can
+ * delay this process.
  *
  * <p>A broker that has waited for a session would register within milliseconds of its end. If the controller died with
  * the broker, the next controller would then never see the broker absent. So the broker also waits until it has lost
- * its {@link StoredRoles}, for at most the time in which the session of a dead controller ends.
+ * its {@link StoredRoles}, for at most the time in which the session of a dead controller ends. A crashed broker
+ * waits like this even if it finds no session. Neither waits if no other broker has a session.
  */
 final class Succession {
 
@@ -113,25 +115,21 @@ final class Succession {
         boolean isStarting = ownEpoch < 0;
         Optional<Znode> latest = others.latest();
         if (latest.isEmpty()) {
-            return isStarting && isBroker() && awaited != Awaited.NOTHING
-                    ? afterRegistration(handle, self.id())
+            return isStarting && isBroker() && (awaited != Awaited.NOTHING || self.hasCrashMark())
+                    ? afterSession(handle, self)
                     : CompletableFuture.completedFuture(FREE);
         }
         Znode other = latest.get();
         if ((isStarting || other.czxid() < ownEpoch) && isDead(others.withLocks(other))) {
-            if (isBroker() && others.registration().isPresent()) {
-                return NextController.read(handle, self.id()).thenApply(next -> afterDeath(next, other));
-            }
-            return isBroker() && isStarting
-                    ? afterRegistration(handle, self.id())
+            return isBroker() && (isStarting || others.registration().isPresent())
+                    ? duringSession(handle, self, others)
                     : CompletableFuture.completedFuture(replace(other));
         }
         if (!isStarting) {
             return CompletableFuture.completedFuture(awaitUnknown(self.id(), other));
         }
         // A registration that is removed while this process waits may be that of a live broker, which creates it again.
-        boolean wasRemoved =
-                others.registration().isEmpty() && (awaited == Awaited.NOTHING || awaited == Awaited.CONTROLLER);
+        boolean wasRemoved = others.registration().isEmpty() && awaited != Awaited.SESSION_OF_UNKNOWN_PROCESS;
         return evidence.anotherProcessListensAt(endpoints(self, others))
                 .thenComposeAsync(
                         isAlive -> {
@@ -143,7 +141,7 @@ final class Succession {
                                 return CompletableFuture.completedFuture(awaitUnknown(self.id(), other));
                             }
                             return isBroker()
-                                    ? afterRegistration(handle, self.id())
+                                    ? duringSession(handle, self, others)
                                     : CompletableFuture.completedFuture(FREE);
                         },
                         thread);
@@ -201,17 +199,34 @@ final class Succession {
         return FREE;
     }
 
-    private Verdict afterDeath(NextController next, Znode registration) {
-        if (next.noticesRestart()) {
-            return replace(registration);
-        }
+    /** Decides for a broker whose earlier process is dead, but still has its session. */
+    private CompletableFuture<Verdict> duringSession(ZkHandle handle, BrokerRegistration self, Others others) {
+        Znode left = others.latest().orElseThrow();
+        return NextController.read(handle, self.id()).thenCompose(next -> {
+            if (!next.noticesRestart() && others.registration().isPresent()) {
+                return CompletableFuture.completedFuture(
+                        awaitSession(
+                                left,
+                                "The next controller may be Apache Kafka's or follow one, and would otherwise not notice the restart."));
+            }
+            return readRoles(handle, self, next)
+                    .thenApply(remaining -> remaining.isEmpty()
+                            ? replace(left)
+                            : awaitSession(
+                                    left,
+                                    "It registers sooner if a controller takes away its roles in " + remaining.size()
+                                            + " partitions, such as " + remaining.getFirst() + "."));
+        });
+    }
+
+    private Verdict awaitSession(Znode left, String explanation) {
         if (begin(Awaited.SESSION_OF_DEAD_PROCESS)) {
             LOG.warn(
                     "An earlier process of this broker has left {}. The broker waits until the ZooKeeper session of that"
-                            + " process has ended, usually for at most {} ms. The next controller may be Apache Kafka's or follow"
-                            + " one, and would otherwise not notice the restart.",
-                    registration.path(),
-                    sessionExpiryMs);
+                            + " process has ended, usually for at most {} ms. {}",
+                    left.path(),
+                    sessionExpiryMs,
+                    explanation);
         }
         return WAIT;
     }
@@ -237,18 +252,32 @@ final class Succession {
                 + ". Give each node its own broker.id and advertised.listeners. " + other.path() + " holds " + data);
     }
 
-    private CompletableFuture<Verdict> afterRegistration(ZkHandle handle, int brokerId) {
-        return NextController.read(handle, brokerId).thenCompose(next -> {
-            if (next.noticesRestart() || !next.hasOtherBrokers()) {
-                return CompletableFuture.completedFuture(FREE);
-            }
-            StoredRoles stored = new StoredRoles(handle, brokerId);
-            return roles.map(stored::among).orElseGet(stored::all).thenApply(this::awaitController);
+    private CompletableFuture<Verdict> afterSession(ZkHandle handle, BrokerRegistration self) {
+        return NextController.read(handle, self.id())
+                .thenCompose(next -> next.hasOtherBrokers()
+                        ? readRoles(handle, self, next).thenApply(this::awaitController)
+                        : CompletableFuture.completedFuture(FREE));
+    }
+
+    /** The partitions in which the broker has to lose its role before it registers. */
+    private CompletableFuture<List<PartitionId>> readRoles(
+            ZkHandle handle, BrokerRegistration self, NextController next) {
+        boolean mayKeepLeading = !next.noticesRestart() && next.hasOtherBrokers();
+        if (!self.hasCrashMark() && !mayKeepLeading) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        StoredRoles stored = new StoredRoles(
+                handle,
+                self.id(),
+                state -> ElectionRules.delaysRegistration(state, self.id())
+                        || (mayKeepLeading && state.leader() == self.id()));
+        return roles.map(stored::among).orElseGet(stored::all).thenApply(remaining -> {
+            roles = Optional.of(remaining);
+            return remaining;
         });
     }
 
     private Verdict awaitController(List<PartitionId> remaining) {
-        roles = Optional.of(remaining);
         if (remaining.isEmpty()) {
             return FREE;
         }

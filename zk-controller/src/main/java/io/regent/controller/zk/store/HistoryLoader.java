@@ -1,17 +1,15 @@
 package io.regent.controller.zk.store;
 
-import com.google.common.collect.Lists;
 import io.regent.controller.Term;
 import io.regent.controller.event.StoredHistory;
 import io.regent.controller.zk.registry.TermSeries;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Operations;
-import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PlanProgress;
 import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
-import io.regent.metadata.znode.LeaderClaimsZnode;
 import io.regent.metadata.znode.PlanProgressZnode;
 import io.regent.metadata.znode.TermCountZnode;
 import io.regent.metadata.znode.ThrottlesZnode;
@@ -21,7 +19,6 @@ import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.Znode;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -29,31 +26,33 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the known brokers, the leader claims and the progress of the plan for a term that has just begun. Only the active controller writes them, so standbys
+ * Reads the known brokers and the progress of the plan for a term that has just begun. Only the active controller writes them, so standbys
  * need not watch them. In a healthy cluster this takes one round trip. Session's thread only.
  */
 record HistoryLoader(ZkHandle handle, int maxInFlight) {
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryLoader.class);
 
-    private static final List<String> ROOTS =
-            List.of(KnownBrokersZnode.PATH, TermCountZnode.PATH, LeaderClaimsZnode.PARENT);
+    private static final List<String> ROOTS = List.of(KnownBrokersZnode.PATH, TermCountZnode.PATH);
 
     private static final List<String> OPERATIONS =
             List.of(PlanProgressZnode.PATH, FormerOrdersZnode.PATH, ThrottlesZnode.PATH);
 
-    /** A znode of claims has up to about 50 kB, and the reply must stay below the client's limit. */
-    private static final int BATCH = 100;
+    /** Where Regent 0.9 and older store which replicas may lead besides the ISR. */
+    private static final String CLAIMS = "/regent/eligible";
 
     /** Creates the znodes that the term writes to, if they are missing. */
     CompletableFuture<StoredHistory> load(Term term) {
         return load(
-                this::createRoots,
-                (stored, count) -> CompletableFuture.completedFuture(inherited(stored, term, count)));
+                        this::createRoots,
+                        (stored, count) -> CompletableFuture.completedFuture(inherited(stored, term, count)))
+                .thenCombine(deleteClaims(term), (history, deleted) -> history);
     }
 
     /** As {@link #load} for a term that would begin now, but assumes that missing znodes could be created. */
@@ -69,8 +68,6 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
             BiFunction<KnownBrokers, Integer, CompletableFuture<KnownBrokers>> inherited) {
         CompletableFuture<List<Optional<Znode>>> roots = handle.readAll(
                 Stream.concat(ROOTS.stream(), OPERATIONS.stream()).toList());
-        CompletableFuture<SortedMap<PartitionGroup, LeaderClaimsZnode.Content>> claims =
-                handle.children(LeaderClaimsZnode.PARENT).thenCompose(this::claims);
         return roots.thenCompose(read -> {
             CompletableFuture<Boolean> isWritable =
                     read.subList(0, ROOTS.size()).stream().allMatch(Optional::isPresent)
@@ -78,12 +75,9 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
                             : ifRootsAreMissing.get();
             CompletableFuture<KnownBrokers> known = inherited.apply(
                     knownBrokers(read.get(0)), read.get(1).map(Znode::version).orElse(0));
-            return CompletableFuture.allOf(isWritable, known, claims)
+            return CompletableFuture.allOf(isWritable, known)
                     .thenApply(done -> new StoredHistory(
-                            known.join(),
-                            claims.join(),
-                            operations(read.subList(ROOTS.size(), read.size())),
-                            isWritable.join()));
+                            known.join(), operations(read.subList(ROOTS.size(), read.size())), isWritable.join()));
         });
     }
 
@@ -148,30 +142,34 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
         }
     }
 
-    private CompletableFuture<SortedMap<PartitionGroup, LeaderClaimsZnode.Content>> claims(List<String> names) {
-        List<PartitionGroup> groups = names.stream()
-                .flatMap(name -> LeaderClaimsZnode.group(name).stream())
-                .toList();
-        List<String> paths = groups.stream().map(LeaderClaimsZnode::path).toList();
-        return Calls.pipeline(Lists.partition(paths, BATCH), maxInFlight, handle::readAll)
-                .thenApply(batches -> {
-                    List<Optional<Znode>> read =
-                            batches.stream().flatMap(List::stream).toList();
-                    SortedMap<PartitionGroup, LeaderClaimsZnode.Content> claims = new TreeMap<>();
-                    for (int i = 0; i < groups.size(); i++) {
-                        PartitionGroup group = groups.get(i);
-                        read.get(i).ifPresent(znode -> claims.put(group, content(znode)));
+    /**
+     * Deletes the claims of earlier releases. Their controllers would accept a claim although this term has changed its
+     * partition, so the claims must be gone before the term writes anything.
+     */
+    private CompletableFuture<?> deleteClaims(Term term) {
+        return handle.children(CLAIMS)
+                .thenCompose(names -> Calls.pipeline(
+                        Calls.batches(
+                                names.stream().map(name -> CLAIMS + "/" + name).toList()),
+                        maxInFlight,
+                        paths -> delete(term, paths)))
+                .exceptionally(thrown -> {
+                    ZkFailure failure = ZkFailure.of(thrown);
+                    if (!failure.is(Code.NOAUTH) && !failure.is(Code.NOTEMPTY)) {
+                        throw failure;
                     }
-                    return claims;
+                    LOG.warn(
+                            "Cannot delete the children of {}: {}. Delete them before Regent 0.9 or older is the controller again.",
+                            CLAIMS,
+                            failure.getMessage());
+                    return List.of();
                 });
     }
 
-    private static LeaderClaimsZnode.Content content(Znode znode) {
-        try {
-            return LeaderClaimsZnode.decode(znode.path(), znode.data());
-        } catch (BadZnodeException e) {
-            LOG.warn("{}. The controller deletes it.", e.getMessage());
-            return LeaderClaimsZnode.Content.EMPTY;
-        }
+    private CompletableFuture<List<OpResult>> delete(Term term, List<String> paths) {
+        return handle.multi(Stream.concat(
+                        Stream.of(Op.check(ControllerEpochZnode.PATH, term.epochVersion())),
+                        paths.stream().map(path -> Op.delete(path, -1)))
+                .toList());
     }
 }

@@ -72,7 +72,7 @@ public final class ElectionRules {
             elect(next.leader(), next.isr(), state.recovery(), reasonFor(next));
         }
         if (!image.isLive(next.leader()) && image.isSuspected(next.leader())) {
-            warnOfWait("its suspected leader, broker " + next.leader());
+            warnOfWait("waits for its suspected leader, broker " + next.leader());
         }
     }
 
@@ -163,7 +163,7 @@ public final class ElectionRules {
         Replicas candidates = mayBeUnclean ? members.union(live) : members;
         if (candidates.isEmpty()) {
             builder.endComparison(partition);
-            warnOfWait("a member of its ISR " + state.isr());
+            warnOfWait("has no leader until one of the brokers " + state.isr() + " is back");
             return;
         }
         int kafkasChoice = contest.isRequested() ? contest.firstResponsive(candidates) : candidates.get(0);
@@ -213,10 +213,10 @@ public final class ElectionRules {
         return replicas.containsAll(state.isr()) ? Reason.FOLLOWER_GONE : Reason.ISR_REPAIRED;
     }
 
-    private void warnOfWait(String awaited) {
+    private void warnOfWait(String wait) {
         Replicas live = replicas.filter(this::isEligible);
         if (!live.isEmpty()) {
-            builder.warnOfPartition("Partition " + partition + " waits for " + awaited + ", because the brokers " + live
+            builder.warnOfPartition("Partition " + partition + " " + wait + ", because the brokers " + live
                     + " may lack records or cannot be reached. An unclean election (regent replicas elect --unclean)"
                     + " ends the wait, and may lose records.");
         }

@@ -2,7 +2,6 @@ package io.regent.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -55,23 +54,12 @@ class PartitionMapTest {
     }
 
     @Test
-    void aGroupThatIsLoadedWithoutValuesExistsUntilItIsEdited() {
-        PartitionGroup group = PartitionGroup.of(FIRST);
-
-        editor.load(group, Map.of());
-        assertThat(editor.build().hasGroup(group)).isTrue();
-
-        editor.removeIfEmpty(group);
-        assertThat(editor.build().hasGroup(group)).isFalse();
-    }
-
-    @Test
     void removingATopicAlsoRemovesItsUnbuiltEdits() {
         add(FIRST, OF_OTHER_TOPIC);
         editor.set(IN_NEXT_GROUP, Optional.of("new"));
 
-        assertThat(editor.removeTopic("orders"))
-                .containsExactlyInAnyOrder(PartitionGroup.of(FIRST), PartitionGroup.of(IN_NEXT_GROUP));
+        editor.removeTopic("orders");
+
         assertThat(editor.build().partitions()).containsExactly(OF_OTHER_TOPIC);
     }
 

@@ -22,6 +22,7 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.RollCall;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.KnownBrokersZnode;
@@ -32,11 +33,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class CommitsTest {
 
@@ -177,48 +176,20 @@ class CommitsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 60})
-    void claimsAreInTheSameBoundedCommitAsTheirState(int replicas) {
-        ClusterImage image = guardedCluster(replicas);
-        ModelZooKeeper zooKeeper = ModelZooKeeper.holding(image);
+    @Test
+    void aVerdictChangesLeaderAndIsrWithOneWriteForEachPartition() {
+        RollCall rollCall = new RollCall(Set.of(1), Set.of(2, 3));
+        Decision decision = controller.step(
+                knownCluster(),
+                new Event.BrokersObserved(BROKERS.subList(1, 3), Set.of(1), BROKERS.subList(0, 1), Set.of(), rollCall));
 
-        // The first step creates the znodes of the claims, and the second overwrites them.
-        for (Set<Integer> suspected : List.of(Set.of(3), Set.of(1, 3))) {
-            List<BrokerRegistration> live = BROKERS.stream()
-                    .filter(broker -> !suspected.contains(broker.id()))
-                    .toList();
-            Decision decision = controller.step(image, new Event.BrokersObserved(live, suspected, List.of(), Set.of()));
-            List<Commit> commits = commits(decision);
-            assertThat(commits).as("about one commit for each group at most").hasSizeLessThan(10);
-            for (Commit commit : commits) {
-                assertThat(commit.writes()).hasSizeLessThanOrEqualTo(WriteLimits.MAX_COMMIT_WRITES);
-                assertThat(commit.writes().stream().mapToInt(Write::sizeBytes).sum())
-                        .isLessThanOrEqualTo(WriteLimits.MAX_COMMIT_BYTES);
-                zooKeeper.apply(commit.writes());
-                assertClaimsMatchStates(zooKeeper, decision);
-            }
-            image = decision.image();
-            zooKeeper.assertHolds(image);
-            assertThat(image.partitionsWithClaims()).hasSize(1000);
-        }
-    }
-
-    /** A new controller would find each partition as it was before the decision or after it, with the claims of that time. */
-    private static void assertClaimsMatchStates(ModelZooKeeper zooKeeper, Decision decision) {
-        ClusterImage topics = zooKeeper.load(BROKERS);
-        ClusterImage loaded = zooKeeper.history().addTo(topics);
-        PartitionSet.ofAll(loaded).forEach(partition -> {
-            boolean isWritten = loaded.state(partition).equals(decision.image().state(partition));
-            ClusterImage expected =
-                    isWritten ? decision.image() : decision.delta().before();
-            assertThat(loaded.claims(partition)).as("claims of %s", partition).isEqualTo(expected.claims(partition));
-        });
+        assertThat(commits(decision)).flatMap(Commit::writes).hasSize(1000);
+        assertFirstIsReplaced(decision.image());
     }
 
     @Test
     void aRestartIsStoredAsKnownOnlyAfterAllThatItChanges() {
-        Decision decision = controller.step(guardedCluster(3), new Event.BrokersObserved(withFirstRestarted()));
+        Decision decision = controller.step(knownCluster(), new Event.BrokersObserved(withFirstRestarted()));
 
         List<Commit> writing =
                 commits(decision).stream().filter(c -> !c.writes().isEmpty()).toList();
@@ -234,7 +205,7 @@ class CommitsTest {
 
     @Test
     void aControllerThatDiesWhileItHandlesARestartLeavesTheRestToTheNextOne() {
-        ClusterImage image = guardedCluster(3);
+        ClusterImage image = knownCluster();
         Event.BrokersObserved restarted = new Event.BrokersObserved(withFirstRestarted());
         List<Commit> commits = commits(controller.step(image, restarted));
 
@@ -242,17 +213,18 @@ class CommitsTest {
             ModelZooKeeper zooKeeper = ModelZooKeeper.holding(image);
             commits.subList(0, durable).forEach(commit -> zooKeeper.apply(commit.writes()));
             Controller next = new Controller(ControllerSettings.DEFAULTS, new Term(2, 8, 71));
-            ClusterImage after = next.step(ClusterImage.EMPTY, zooKeeper.takeover(restarted, Set.of()))
-                    .image();
+            ClusterImage after =
+                    next.step(ClusterImage.EMPTY, zooKeeper.takeover(restarted)).image();
 
-            PartitionSet.ofAll(after).forEach(partition -> {
-                assertThat(after.state(partition)
-                                .isr()
-                                .without(after.claims(partition).doubtful()))
-                        .isEqualTo(Replicas.of(2, 3));
-                assertThat(after.state(partition).leader()).isEqualTo(2);
-            });
+            assertFirstIsReplaced(after);
         }
+    }
+
+    private static void assertFirstIsReplaced(ClusterImage image) {
+        PartitionSet.ofAll(image).forEach(partition -> {
+            assertThat(image.state(partition).isr()).isEqualTo(Replicas.of(2, 3));
+            assertThat(image.state(partition).leader()).isEqualTo(2);
+        });
     }
 
     private static List<BrokerRegistration> withFirstRestarted() {
@@ -260,13 +232,10 @@ class CommitsTest {
     }
 
     /** Known brokers, and 1,000 partitions that need one replica in sync. */
-    private static ClusterImage guardedCluster(int replicas) {
+    private static ClusterImage knownCluster() {
         SortedMap<Integer, KnownBrokers.Entry> known = new TreeMap<>();
         BROKERS.forEach(broker -> known.put(broker.id(), new KnownBrokers.Entry(broker.epoch(), 1)));
-        Replicas ids = Replicas.of(IntStream.range(0, replicas)
-                .map(i -> i < BROKERS.size() ? 1 + i : Integer.MAX_VALUE - i)
-                .toArray());
-        return ClusterImage.of(BROKERS, List.of(topic("orders", 1000, ids)), Set.of())
+        return ClusterImage.of(BROKERS, List.of(topic("orders", 1000)), Set.of())
                 .edit()
                 .loadKnownBrokers(new KnownBrokers(TERM.epoch(), known), true)
                 .image();

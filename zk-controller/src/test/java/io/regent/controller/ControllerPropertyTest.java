@@ -3,6 +3,7 @@ package io.regent.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.decision.Decision;
 import io.regent.controller.decision.Reason;
@@ -28,6 +29,7 @@ import io.regent.metadata.PartitionState;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.RequestedReassignments;
+import io.regent.metadata.RollCall;
 import io.regent.metadata.TopicId;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,6 +117,8 @@ class ControllerPropertyTest {
         private final ModelZooKeeper zooKeeper = new ModelZooKeeper();
         private final SortedMap<Integer, BrokerRegistration> brokers = new TreeMap<>();
         private final Set<Integer> suspected = new TreeSet<>();
+        private final Set<Integer> dead = new TreeSet<>();
+        private final Set<Integer> answered = new TreeSet<>();
         private final Map<Integer, Long> lastEpochs = new TreeMap<>();
         private Outstanding outstanding;
         private ClusterImage image = ClusterImage.EMPTY;
@@ -135,7 +139,7 @@ class ControllerPropertyTest {
                     new ControllerSettings(unclean, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.protocol());
             controller = new Controller(settings, new Term(1, ++terms, terms));
             outstanding = new Outstanding();
-            step(zooKeeper.takeover(observed(), terms % 2 == 0 ? brokers.keySet() : Set.of()));
+            step(zooKeeper.takeover(observed()));
         }
 
         private Event.BrokersObserved observed() {
@@ -147,7 +151,8 @@ class ControllerPropertyTest {
                     brokers.values().stream()
                             .filter(broker -> suspected.contains(broker.id()))
                             .toList(),
-                    Set.of());
+                    Set.of(),
+                    new RollCall(Sets.intersection(suspected, dead), Sets.difference(answered, suspected)));
         }
 
         void happen(RandomEvent what) {
@@ -157,7 +162,7 @@ class ControllerPropertyTest {
                     suspected.retainAll(brokers.keySet());
                 }
                 case 1, 2 -> start(1 + what.one() % BROKERS, what.other() % 2 == 0);
-                case 16, 17 -> toggleSuspicion(1 + what.one() % BROKERS);
+                case 16, 17 -> toggleSuspicion(1 + what.one() % BROKERS, what.other());
                 case 18, 19 -> {
                     if (!outstanding.queries().isEmpty()) {
                         respond(
@@ -223,9 +228,16 @@ class ControllerPropertyTest {
             }
         }
 
-        private void toggleSuspicion(int id) {
+        /** A new verdict is one of death or of silence, and one broker may miss its roll call. */
+        private void toggleSuspicion(int id, int random) {
+            dead.remove(id);
+            answered.addAll(brokers.keySet());
             if (!suspected.remove(id) && brokers.containsKey(id)) {
                 suspected.add(id);
+                answered.remove(random % (2 * BROKERS));
+                if (random % 3 != 0) {
+                    dead.add(id);
+                }
             }
         }
 
@@ -369,7 +381,7 @@ class ControllerPropertyTest {
                             id, broker.epoch(), all.minus(PartitionSet.of(failed)), PartitionSet.of(failed))));
         }
 
-        /** A broker that starts without a clean stop leads an existing partition only after a comparison of logs. */
+        /** A Regent broker that has crashed leads an existing partition only after a comparison of logs. */
         private static void checkCrashedLeaders(Decision decision) {
             ClusterImage before = decision.delta().before();
             KnownBrokers known = before.knownBrokers();
@@ -377,9 +389,7 @@ class ControllerPropertyTest {
                 boolean hasCrashed = decision.image()
                         .broker(decision.image().state(partition).leader())
                         .filter(leader -> !known.has(leader.id(), leader.epoch()))
-                        .filter(leader -> leader.mark()
-                                .filter(mark -> known.has(leader.id(), mark.previousEpoch()))
-                                .isEmpty())
+                        .filter(BrokerRegistration::hasCrashMark)
                         .isPresent();
                 if (hasCrashed && before.state(partition).exists() && !before.isBeingDeleted(partition.topic())) {
                     assertThat(decision.changes())

@@ -6,7 +6,6 @@ import io.regent.controller.decision.Decision;
 import io.regent.controller.decision.DecisionCheck;
 import io.regent.controller.decision.Reason;
 import io.regent.metadata.ClusterImage;
-import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.LogComparison;
 import io.regent.metadata.LogQuestion;
@@ -35,19 +34,17 @@ final class Invariants {
                 checkChange(partition, was, is);
                 if (!wasAltered(decision, partition)) {
                     checkElection(decision, partition, was, uncleanAllowed);
+                    checkNoMemberAdded(partition, was, is);
                 }
-                checkClaims(partition, is, after.claims(partition));
             }
         });
         decision.delta().partitions().forEach(partition -> {
             PartitionState is = after.state(partition);
             boolean decided = is.exists() && !after.isBeingDeleted(partition.topic());
             if (decided && is.hasLeader() && !is.equals(before.state(partition))) {
-                assertThat(after.isLive(is.leader())
-                                || (after.isSuspected(is.leader())
-                                        && is.leader()
-                                                == before.state(partition).leader()))
-                        .as("the leader of %s is live, or stays while it is suspected: %s", partition, is)
+                boolean hadLeader = before.state(partition).hasLeader();
+                assertThat(after.isLive(is.leader()) || (after.isSuspected(is.leader()) && hadLeader))
+                        .as("the leader of %s is live, or is suspected and follows a leader: %s", partition, is)
                         .isTrue();
             }
         });
@@ -89,10 +86,11 @@ final class Invariants {
         }
     }
 
-    private static void checkClaims(PartitionId partition, PartitionState is, LeaderClaims claims) {
-        assertThat(is.isr().containsAll(claims.doubtful()) && !claims.doubtful().contains(is.leader()))
-                .as("the doubtful replicas of %s are in the ISR, and do not lead: %s, %s", partition, is, claims)
-                .isTrue();
+    /** Only a leader adds a member. A leader from outside the ISR starts a new one. */
+    private static void checkNoMemberAdded(PartitionId partition, PartitionState was, PartitionState is) {
+        if (was.exists() && !was.isr().containsAll(is.isr())) {
+            assertThat(is.isr()).as("the ISR of %s after %s", partition, was).isEqualTo(Replicas.of(is.leader()));
+        }
     }
 
     /** A leader from outside the ISR won a comparison of logs, or was elected uncleanly. */
@@ -104,17 +102,14 @@ final class Invariants {
         if (!was.exists() || !is.hasLeader() || was.isr().contains(is.leader())) {
             return;
         }
-        LeaderClaims claims = before.claims(partition);
-        String election = partition + " went from " + was + " with " + claims + " to " + is;
-        Replicas complete = was.isr()
-                .without(claims.doubtful())
-                .filter(after.assignment(partition).replicas()::contains);
+        String election = partition + " went from " + was + " to " + is;
+        Replicas members = was.isr().filter(after.assignment(partition).replicas()::contains);
         boolean wasRequested = decision.response().isPresent()
                 || before.comparisons()
                         .of(partition)
                         .filter(LogComparison::ordered)
                         .isPresent();
-        assertThat(complete.filter(id -> after.isSuspected(id) && !wasRequested))
+        assertThat(members.filter(id -> after.isSuspected(id) && !wasRequested))
                 .as("suspected when %s", election)
                 .isEqualTo(Replicas.NONE);
         if (decision.changes().contains(new Decision.Change(partition, Reason.LOGS_COMPARED))) {

@@ -2,7 +2,6 @@ package io.regent.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Maps;
 import io.regent.controller.decision.Throttles;
 import io.regent.controller.decision.Write;
 import io.regent.controller.event.Event;
@@ -11,9 +10,7 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
-import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.Operations;
-import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanProgress;
@@ -28,7 +25,6 @@ import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.FeatureZnode;
 import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
-import io.regent.metadata.znode.LeaderClaimsZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.PlanProgressZnode;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
@@ -39,14 +35,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** A map of the znodes that the controller writes. It rejects the writes that ZooKeeper would reject. */
 final class ModelZooKeeper {
@@ -75,7 +69,6 @@ final class ModelZooKeeper {
 
     ModelZooKeeper() {
         nodes.put(KnownBrokersZnode.PATH, new Node("", 0));
-        nodes.put(LeaderClaimsZnode.PARENT, new Node("", 0));
         for (String path :
                 List.of(TopicZnode.PARENT, DeleteTopicsZnode.PARENT, ConfigZnode.EntityType.TOPICS.parent())) {
             nodes.put(path, new Node("", 0));
@@ -288,8 +281,7 @@ final class ModelZooKeeper {
     /** Fails unless a new controller would load what this image has. */
     void assertHolds(ClusterImage image) {
         ClusterImage topics = load(image.brokers().values());
-        StoredHistory history = history();
-        ClusterImage loaded = history.addTo(topics);
+        ClusterImage loaded = history().addTo(topics);
         assertThat(image.topicNames()).as("topics as loaded").isEqualTo(loaded.topicNames());
         for (String name : loaded.topicNames()) {
             assertThat(stored(image.topic(name))).as("topic %s as loaded", name).isEqualTo(loaded.topic(name));
@@ -299,23 +291,15 @@ final class ModelZooKeeper {
         assertThat(image.features()).as("features as loaded").isEqualTo(loaded.features());
         assertThat(image.knownBrokers()).as("known brokers as loaded").isEqualTo(loaded.knownBrokers());
         assertThat(image.operations()).as("plan and marks as loaded").isEqualTo(loaded.operations());
-        assertThat(claims(image)).as("claims as loaded").isEqualTo(claims(loaded));
-        assertThat(history.claims().keySet())
-                .as("groups with a znode")
-                .isEqualTo(
-                        claims(image).keySet().stream().map(PartitionGroup::of).collect(Collectors.toSet()));
-    }
-
-    private static Map<PartitionId, LeaderClaims> claims(ClusterImage image) {
-        return Maps.toMap(image.partitionsWithClaims(), image::claims);
     }
 
     /** The first event of a term, in which these brokers are live and those suspected. */
-    Event.ClusterLoaded takeover(Event.BrokersObserved brokers, Set<Integer> unconfirmed) {
+    Event.ClusterLoaded takeover(Event.BrokersObserved brokers) {
         ClusterImage loaded = load(brokers.brokers())
                 .edit()
                 .setSuspected(brokers.suspected(), brokers.suspectedRegistrations())
-                .setUnconfirmed(unconfirmed)
+                .setUnreachable(brokers.unreachable())
+                .setRollCall(brokers.rollCall())
                 .image();
         return new Event.ClusterLoaded(loaded, new TreeMap<>(), history(), Optional.of(ProtocolLevel.NEWEST));
     }
@@ -328,17 +312,10 @@ final class ModelZooKeeper {
     /** What a new controller would load besides the image. */
     StoredHistory history() {
         try {
-            SortedMap<PartitionGroup, LeaderClaimsZnode.Content> claims = new TreeMap<>();
-            for (String name : children(LeaderClaimsZnode.PARENT)) {
-                PartitionGroup group = LeaderClaimsZnode.group(name).orElseThrow();
-                String path = LeaderClaimsZnode.path(group);
-                claims.put(group, LeaderClaimsZnode.decode(path, nodes.get(path).data()));
-            }
             KnownBrokers known =
                     KnownBrokersZnode.decode(nodes.get(KnownBrokersZnode.PATH).data());
             return new StoredHistory(
                     known,
-                    claims,
                     Operations.NONE
                             .withOwnThrottles(!throttles.equals(Throttles.NONE))
                             .withProgress(copy(PlanProgressZnode.PATH, PlanProgressZnode::decode)

@@ -7,12 +7,12 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
-import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.RollCall;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import java.util.List;
@@ -26,8 +26,6 @@ class RuleOutcomesTest {
     private static final Term TERM = new Term(2, 1, 1);
     private static final List<Replicas> REPLICAS = List.of(Replicas.of(1, 2, 3), Replicas.of(1, 3, 2));
     private static final List<Replicas> ISRS = List.of(Replicas.of(1, 2, 3), Replicas.of(1, 2), Replicas.of(1));
-    private static final List<Replicas> KAFKA_ISRS = List.of(Replicas.NONE, Replicas.of(3, 2, 1));
-    private static final List<Replicas> DOUBTFUL = List.of(Replicas.NONE, Replicas.of(2));
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -36,7 +34,8 @@ class RuleOutcomesTest {
                 .edit()
                 .putBroker(broker(2))
                 .putBroker(broker(3))
-                .setSuspected(Set.of(1));
+                .setSuspected(Set.of(1))
+                .setRollCall(new RollCall(Set.of(1), Set.of(2, 3)));
         addTopic(editor, "lenient", 1);
         addTopic(editor, "strict", 3);
         addTopic(editor, "twin", 1);
@@ -49,7 +48,6 @@ class RuleOutcomesTest {
         PartitionSet.ofAll(image).forEach(partition -> {
             ClusterImage alone = decide(image, PartitionSet.of(partition));
             assertThat(together.state(partition)).as("%s", partition).isEqualTo(alone.state(partition));
-            assertThat(together.claims(partition)).as("%s", partition).isEqualTo(alone.claims(partition));
         });
     }
 
@@ -59,19 +57,17 @@ class RuleOutcomesTest {
         return builder.image();
     }
 
-    /** Adds a partition for each combination of replicas, ISR, claims and leader. */
+    /** Adds a partition for each combination of replicas, ISR and leader. */
     private static void addTopic(ImageEditor editor, String name, int minIsr) {
         Map<String, String> config = Map.of(MinIsrOverrides.KEY, Integer.toString(minIsr));
         editor.putTopic(TopicImage.of(name, TopicId.NONE, config, 0, new Assignment[0], new PartitionState[0]));
         int number = 0;
-        for (List<Replicas> lists : Lists.cartesianProduct(REPLICAS, ISRS, KAFKA_ISRS, DOUBTFUL)) {
+        for (List<Replicas> lists : Lists.cartesianProduct(REPLICAS, ISRS)) {
             Replicas isr = lists.get(1);
             for (int leader : isr.toList()) {
                 PartitionId partition = new PartitionId(name, number++);
                 PartitionState state = PartitionState.first(leader, isr, 0);
-                editor.setAssignment(partition, Assignment.of(lists.get(0)))
-                        .setState(partition, state)
-                        .setClaims(partition, LeaderClaims.of(state, lists.get(2), lists.get(3)));
+                editor.setAssignment(partition, Assignment.of(lists.get(0))).setState(partition, state);
             }
         }
     }

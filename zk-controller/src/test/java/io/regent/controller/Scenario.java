@@ -3,6 +3,7 @@ package io.regent.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Sets;
 import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.decision.Commit;
 import io.regent.controller.decision.Decision;
@@ -22,7 +23,6 @@ import io.regent.controller.event.ReadZnode;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
-import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
@@ -31,6 +31,7 @@ import io.regent.metadata.PartitionState;
 import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.RequestedReassignments;
+import io.regent.metadata.RollCall;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.IsrChangeZnode;
@@ -58,10 +59,10 @@ import java.util.stream.Stream;
  * without such lines they are not checked. {@code write nothing} and {@code send nothing} expect none. {@code query} lines list
  * the queries in the same way, and {@code known} the known brokers. {@code answer later} expects that the response waits.
  *
- * <p>{@code when takeover} begins a new term from what ZooKeeper holds, on a node that has never seen the {@code unconfirmed}
- * brokers alive. Before it, {@code meanwhile} lines give states that a
- * controller of Apache Kafka wrote. An event with {@code commits=N} ends its term after N commits that write. {@link ScenarioPlan} has the
- * lines for plans and marks.
+ * <p>{@code when takeover} begins a new term from what ZooKeeper holds. Before it, {@code meanwhile} lines give states
+ * that a controller of Apache Kafka wrote. An event with {@code commits=N} ends its term after N commits that write.
+ * {@code delayed orders-0 1 2} lists the replicas whose registration after a crash the partition would delay.
+ * {@link ScenarioPlan} has the lines for plans and marks.
  */
 final class Scenario {
 
@@ -123,7 +124,7 @@ final class Scenario {
     private Event takeover(Words words) {
         controller = new Controller(given.settings(), new Term(1, ++lastTerm, lastTerm), given.unregistered());
         outstanding = new Outstanding();
-        return zooKeeper.takeover(observed(words), ids(words, "unconfirmed"));
+        return zooKeeper.takeover(observed(words));
     }
 
     private void begin(boolean isTakeover) {
@@ -183,6 +184,7 @@ final class Scenario {
                         .map(String::valueOf)
                         .isEqualTo(words.rest());
             case "known" -> assertThat(Rendering.known(image.knownBrokers())).isEqualTo(words.rest());
+            case "delayed" -> expectDelayed(words);
             case "because" ->
                 assertThat(decision.changes().stream()
                                 .map(Decision.Change::reason)
@@ -244,21 +246,18 @@ final class Scenario {
         if (words.has("stopping")) {
             assertThat(image.assignment(partition).stopping()).isEqualTo(words.replicas("stopping"));
         }
-        expectClaims(words, image.claims(partition));
+        assertThat(words.others()).as("unknown fields").isEmpty();
         assertThat(state.recovery() == LeaderRecovery.RECOVERING)
                 .as("%s recovers", partition)
                 .isEqualTo(words.contains("recovering"));
     }
 
-    /** A line that names one kind of claim expects none of the other kinds. */
-    private static void expectClaims(Words words, LeaderClaims claims) {
-        if (words.has("kafka") || words.has("doubtful") || words.contains("no-claims")) {
-            assertThat(List.of(claims.kafkaIsr(), claims.doubtful()))
-                    .as("Kafka's ISR and the doubtful replicas")
-                    .isEqualTo(Stream.of("kafka", "doubtful")
-                            .map(key -> words.has(key) ? words.replicas(key) : Replicas.NONE)
-                            .toList());
-        }
+    private void expectDelayed(Words words) {
+        PartitionId partition = Words.partition(words.second());
+        assertThat(image.assignment(partition).replicas().toList())
+                .filteredOn(id -> ElectionRules.delaysRegistration(image.state(partition), id))
+                .map(String::valueOf)
+                .isEqualTo(words.rest().subList(1, words.rest().size()));
     }
 
     private void checkOutput() {
@@ -338,7 +337,7 @@ final class Scenario {
         };
     }
 
-    /** {@code log-ends 2 orders-0=3:100} has the epoch, the offset and perhaps a checksum, or {@code denied}. It responds to the broker's last query, or its {@code first}. */
+    /** {@code log-ends 2 orders-0=3:100} responds to the broker's last query, or to its {@code first}. */
     private Event logEnds(Words words) {
         int brokerId = Integer.parseInt(words.second());
         List<BrokerQuery.LogEnds> sent = outstanding.queries().stream()
@@ -348,17 +347,22 @@ final class Scenario {
         assertThat(sent).as("queries to broker %d", brokerId).isNotEmpty();
         BrokerQuery.LogEnds query = words.contains("first") ? sent.getFirst() : sent.getLast();
         SortedMap<PartitionId, LogEnd> ends = new TreeMap<>();
-        words.others().forEach((partition, end) -> {
-            String[] parts = end.split(":", 3);
-            OptionalLong checksum =
-                    Stream.of(parts).skip(2).mapToLong(Long::parseLong).findFirst();
-            ends.put(
-                    Words.partition(partition),
-                    end.equals("denied")
-                            ? LogEnd.DENIED
-                            : new LogEnd(Integer.parseInt(parts[0]), Long.parseLong(parts[1]), checksum));
-        });
+        words.others().forEach((partition, end) -> ends.put(Words.partition(partition), logEnd(end)));
         return new Event.LogEndsReceived(brokerId, query.brokerEpoch(), query.number(), ends);
+    }
+
+    /** {@code EPOCH:END}, {@code EPOCH:START..END}, {@code EPOCH:END:CHECKSUM} or {@code denied}. */
+    private static LogEnd logEnd(String text) {
+        if (text.equals("denied")) {
+            return LogEnd.DENIED;
+        }
+        String[] parts = text.split(":", 3);
+        List<Long> offsets =
+                Stream.of(parts[1].split("\\.\\.", 2)).map(Long::valueOf).toList();
+        OptionalLong checksum =
+                Stream.of(parts).skip(2).mapToLong(Long::parseLong).findFirst();
+        LogEnd end = new LogEnd(Integer.parseInt(parts[0]), offsets.getLast(), checksum);
+        return offsets.size() == 1 ? end : end.startingAt(offsets.getFirst());
     }
 
     private SortedMap<String, TopicId> idsForTopicsWithoutOne() {
@@ -530,19 +534,27 @@ final class Scenario {
     }
 
     /**
-     * The live brokers, then the ids of the {@code silent} ones, which are suspected, and of the {@code unreachable} ones. A suspected broker
-     * keeps its registration, unless {@code registered=3:23} gives another one or it is {@code deregistered}.
+     * The live brokers, then the ids of the suspected ones, which are {@code silent} or proven {@code dead}, and of the
+     * {@code unreachable} ones. A suspected broker keeps its registration, unless {@code registered=3:23} gives another
+     * one or it is {@code deregistered}. All live brokers have answered the roll call, unless {@code answered} names
+     * those that have.
      */
     private Event.BrokersObserved observed(Words words) {
-        Set<Integer> silent = ids(words, "silent");
-        Stream<BrokerRegistration> kept = silent.stream()
+        List<BrokerRegistration> live =
+                words.rest().stream().map(this::registration).toList();
+        Set<Integer> suspected = Sets.union(ids(words, "silent"), ids(words, "dead"));
+        Set<Integer> answered = words.has("answered")
+                ? ids(words, "answered")
+                : live.stream().map(BrokerRegistration::id).collect(Collectors.toSet());
+        Stream<BrokerRegistration> kept = suspected.stream()
                 .filter(id -> !ids(words, "deregistered").contains(id))
                 .flatMap(id -> image.registration(id).stream());
         return new Event.BrokersObserved(
-                words.rest().stream().map(this::registration).toList(),
-                silent,
+                live,
+                suspected,
                 words.has("registered") ? List.of(registration(words.text("registered"))) : kept.toList(),
-                ids(words, "unreachable"));
+                ids(words, "unreachable"),
+                new RollCall(ids(words, "dead"), answered));
     }
 
     private static Set<Integer> ids(Words words, String key) {
@@ -557,9 +569,9 @@ final class Scenario {
         String[] parts = word.split(":", 3);
         int id = Integer.parseInt(parts[0]);
         long epoch = Long.parseLong(parts[1]);
-        BrokerRegistration broker = image.isLive(id, epoch)
-                ? image.broker(id).orElseThrow()
-                : GivenCluster.broker(id, epoch, image.broker(id).flatMap(BrokerRegistration::rack));
+        BrokerRegistration broker = image.registration(id)
+                .filter(known -> known.epoch() == epoch)
+                .orElseGet(() -> GivenCluster.broker(id, epoch, image.broker(id).flatMap(BrokerRegistration::rack)));
         if (parts.length == 3 && parts[2].equals("writes-isr")) {
             return GivenCluster.broker(id, epoch, broker.rack(), GivenCluster.FORMAT_BEFORE_27);
         }

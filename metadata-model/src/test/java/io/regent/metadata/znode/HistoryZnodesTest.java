@@ -5,28 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.metadata.KnownBrokers;
-import io.regent.metadata.LeaderClaims;
-import io.regent.metadata.PartitionGroup;
-import io.regent.metadata.PartitionId;
 import io.regent.metadata.RegistrationMark;
-import io.regent.metadata.Replicas;
-import io.regent.metadata.TopicId;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullAndEmptySource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The znodes of known brokers, leader claims and registration marks. Single quotes in the JSON stand for double quotes. */
+/** The znodes of known brokers and registration marks. Single quotes in the JSON stand for double quotes. */
 class HistoryZnodesTest {
 
-    private static final String CLAIMS = "/regent/eligible/orders@0";
     private static final String MARK = "/regent/registrations/1-0000000004";
 
     private static byte[] json(String text) {
@@ -91,28 +82,6 @@ class HistoryZnodesTest {
                 .isEqualTo(1);
     }
 
-    @Test
-    void claimsHaveTheirStoredFormat() throws BadZnodeException {
-        TopicId id = new TopicId(1, 2);
-        LeaderClaims claims = new LeaderClaims(Replicas.of(3, 2), Replicas.of(4));
-        LeaderClaimsZnode.Content content =
-                new LeaderClaimsZnode.Content(id, List.of(new LeaderClaimsZnode.Entry(5, 9, 7, claims)));
-        byte[] data = json("{'version':2,'topic_id':'" + id + "','partitions':[{'partition':5,'partition_epoch':9,"
-                + "'controller_epoch':7,'kafka_isr':[3,2],'doubtful':[4]}]}");
-
-        assertThat(LeaderClaimsZnode.encode(content)).isEqualTo(data);
-        assertThat(LeaderClaimsZnode.decode(CLAIMS, data)).isEqualTo(content);
-    }
-
-    @Test
-    void storedClaimsKeepTheirDoubtsAndMakeNoReplicaEligible() throws BadZnodeException {
-        byte[] data = json("{'version':2,'topic_id':'" + new TopicId(1, 2) + "','partitions':[{'partition':5,"
-                + "'partition_epoch':9,'controller_epoch':7,'eligible':[3,2],'recent':[2],'doubtful':[4]}]}");
-
-        assertThat(LeaderClaimsZnode.decode(CLAIMS, data).entries())
-                .containsExactly(new LeaderClaimsZnode.Entry(5, 9, 7, new LeaderClaims(Replicas.NONE, Replicas.of(4))));
-    }
-
     @ParameterizedTest
     @ValueSource(longs = {RegistrationMark.UNCLEAN, 0, Long.MAX_VALUE})
     void aMarkHasItsStoredFormat(long epoch) throws BadZnodeException {
@@ -136,7 +105,6 @@ class HistoryZnodesTest {
 
         assertThat(RegistrationMarkZnode.decode(MARK, data)).contains(new RegistrationMark(RegistrationMark.UNCLEAN));
         assertThat(KnownBrokersZnode.decode(data)).isEqualTo(KnownBrokers.NONE);
-        assertThat(LeaderClaimsZnode.decode(CLAIMS, data)).isEqualTo(LeaderClaimsZnode.Content.EMPTY);
     }
 
     @ParameterizedTest
@@ -160,26 +128,6 @@ class HistoryZnodesTest {
     }
 
     @ParameterizedTest
-    @NullAndEmptySource
-    @ValueSource(
-            strings = {
-                "garbage",
-                "[]",
-                "{'topic_id':'x'}",
-                "{'topic_id':5}",
-                "{'partitions':[{}]}",
-                "{'partitions':[null]}",
-                "{'partitions':[{'partition':-1}]}",
-                "{'partitions':[{'partition':0,'kafka_isr':['x']}]}",
-                "{'partitions':[{'partition':0,'doubtful':3}]}"
-            })
-    void invalidClaimsAreRefusedWithTheirPath(String data) {
-        assertThatThrownBy(() -> LeaderClaimsZnode.decode(CLAIMS, json(data)))
-                .isInstanceOf(BadZnodeException.class)
-                .hasMessageContaining(CLAIMS);
-    }
-
-    @ParameterizedTest
     @ValueSource(
             strings = {
                 "garbage",
@@ -192,15 +140,6 @@ class HistoryZnodesTest {
         assertThatThrownBy(() -> RegistrationMarkZnode.decode(MARK, json(data)))
                 .isInstanceOf(BadZnodeException.class)
                 .hasMessageContaining(MARK);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"0, a.b-1@0", "255, a.b-1@0", "256, a.b-1@1"})
-    void theZnodeOfClaimsIsNamedAfterItsGroup(int partition, String name) {
-        PartitionGroup group = PartitionGroup.of(new PartitionId("a.b-1", partition));
-
-        assertThat(LeaderClaimsZnode.path(group)).isEqualTo("/regent/eligible/" + name);
-        assertThat(LeaderClaimsZnode.group(name)).contains(group);
     }
 
     @Test
@@ -218,24 +157,8 @@ class HistoryZnodesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"orders", "12", "@0", "orders@", "orders@01", "orders@-1", "orders@99999999999", "9999999999-1"})
-    void otherNamesAreNeitherGroupsNorMarks(String name) {
-        assertThat(LeaderClaimsZnode.group(name)).isEmpty();
+    @ValueSource(strings = {"orders", "12", "orders@-1", "9999999999-1"})
+    void otherNamesAreNotMarks(String name) {
         assertThat(RegistrationMarkZnode.brokerId(name)).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3, 100})
-    void theLargestClaimsFitTheirEstimate(int replicas) {
-        int most = Integer.MAX_VALUE;
-        Replicas ids =
-                Replicas.of(IntStream.range(0, replicas).map(i -> most - i).toArray());
-        LeaderClaimsZnode.Entry entry = new LeaderClaimsZnode.Entry(most, most, most, new LeaderClaims(ids, ids));
-
-        byte[] data = LeaderClaimsZnode.encode(
-                new LeaderClaimsZnode.Content(new TopicId(1, 2), Collections.nCopies(PartitionGroup.SIZE, entry)));
-
-        assertThat(data.length).isLessThanOrEqualTo(LeaderClaimsZnode.maxBytes(PartitionGroup.SIZE, replicas));
     }
 }

@@ -2,6 +2,9 @@ package io.regent.controller.search;
 
 import static io.regent.controller.search.RegentTerm.PARTITION;
 
+import io.regent.metadata.RollCall;
+import io.regent.metadata.PartitionSet;
+import java.util.function.Predicate;
 import io.regent.controller.Term;
 import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.event.ControllerRequests;
@@ -30,7 +33,7 @@ final class ActiveController {
 
     private final Cluster cluster;
     private PartitionState state;
-    private RegentZnodes znodes = RegentZnodes.NONE;
+    private KnownBrokers known = KnownBrokers.NONE;
     private int owner = NOBODY;
     private int epoch;
 
@@ -40,8 +43,8 @@ final class ActiveController {
     /** Whether the present or the last owner is a Regent node. */
     private boolean wasLastRegents;
 
-    /** How often the partition has got another leader, or none. */
-    private int leaderChanges;
+    /** The replicas whose failed log directory Kafka's controller has learned of in its term. */
+    private Replicas offline = Replicas.NONE;
 
     ActiveController(Cluster cluster, PartitionState first) {
         this.cluster = cluster;
@@ -51,12 +54,12 @@ final class ActiveController {
     private ActiveController(Cluster cluster, ActiveController other) {
         this.cluster = cluster;
         this.state = other.state;
-        this.znodes = other.znodes;
+        this.known = other.known;
         this.owner = other.owner;
         this.epoch = other.epoch;
         this.term = other.term;
         this.wasLastRegents = other.wasLastRegents;
-        this.leaderChanges = other.leaderChanges;
+        this.offline = other.offline;
     }
 
     ActiveController copyFor(Cluster copy) {
@@ -76,36 +79,19 @@ final class ActiveController {
     void elect(Node node, Choices choices) {
         owner = node.id;
         epoch++;
+        offline = Replicas.NONE;
         wasLastRegents = node.isRegent();
         if (node.isRegent()) {
             Map<String, String> config = RegentTerm.topicConfig(cluster.setup(), cluster.minIsr());
-            Set<Integer> unconfirmed = Set.copyOf(cluster.setup()
-                    .replicas()
-                    .filter(id -> id != node.id && !node.hasSeenAlive(cluster.node(id)))
-                    .toList());
             decided(RegentTerm.begin(
-                    cluster.setup(), new Term(owner, epoch, epoch), observe(node), unconfirmed, state, config, znodes));
+                    cluster.setup(), new Term(owner, epoch, epoch), observe(node), state, config, known));
         } else {
             term = Optional.empty();
             // Regent's next term finds that the series of its terms is broken.
-            znodes = RegentZnodes.NONE;
+            known = KnownBrokers.NONE;
             cluster.nodes().forEach(each -> each.epochAtKafkasController = registeredEpoch(each));
-            Replicas gone = cluster.setup().replicas().without(registered());
-            write(kafka().takeOver(state, inArbitraryOrder(gone, choices), registered()));
-        }
-    }
-
-    /** Lets Kafka's controller continue the term on the same node, or on any running broker if Kafka's cluster lacks that node. */
-    void continueAsKafka(Choices choices) {
-        if (term.isPresent()) {
-            term = Optional.empty();
-            cluster.nodes().forEach(each -> each.epochAtKafkasController = registeredEpoch(each));
-            if (!cluster.setup().mayBeController(owner)) {
-                List<Node> running = cluster.replicaNodes().stream()
-                        .filter(node -> node.runs() && !node.isCut)
-                        .toList();
-                owner = running.isEmpty() ? NOBODY : running.get(choices.pick(running.size())).id;
-            }
+            Replicas gone = cluster.setup().replicas().without(online());
+            write(kafka().takeOver(state, inArbitraryOrder(gone, choices), online()));
         }
     }
 
@@ -114,7 +100,7 @@ final class ActiveController {
         Optional<Node> kafka = Optional.empty();
         for (Node node : cluster.nodes()) {
             if (node.runs() && !node.isCut && cluster.setup().mayBeController(node.id)) {
-                if (node.isRegent() && (owner == NOBODY || suspects(node, cluster.node(owner)))) {
+                if (node.isRegent() && (owner == NOBODY || cluster.node(owner).isIn(node.verdicts))) {
                     return Optional.of(node);
                 }
                 kafka = kafka.isEmpty() && owner == NOBODY ? Optional.of(node) : kafka;
@@ -134,13 +120,15 @@ final class ActiveController {
             return false;
         }
         boolean observed = term.isPresent() ? observeAsRegent(term.get(), choices) : observeAsKafka(choices);
-        return observed || announce() || term.filter(this::query).isPresent();
+        return observed || announce() || reportFailedDirectory() || term.filter(this::query).isPresent();
     }
 
+    /** Kafka's leader ignores a LeaderAndIsr request that names no leader, and so continues to lead. */
     private boolean announce() {
         boolean changed = false;
-        for (Node node : cluster.nodes()) {
-            if (cluster.node(owner).reaches(node) && !node.role.equals(state)) {
+        for (Node node : cluster.replicaNodes()) {
+            boolean ignores = node.hasFailedDirectory || (!node.isRegent() && node.leads() && !state.hasLeader());
+            if (isReachedBy(node) && !ignores && !node.role.equals(state)) {
                 node.role = state;
                 changed = true;
             }
@@ -148,51 +136,54 @@ final class ActiveController {
         return changed;
     }
 
-    private void write(PartitionState next) {
-        if (!next.equals(state)) {
-            leaderChanges += next.leader() == state.leader() ? 0 : 1;
-            if (isUnclean(next)) {
-                cluster.electedUncleanly();
+    /** Each term learns of a failed log directory only from the response to a LeaderAndIsr request. */
+    private boolean reportFailedDirectory() {
+        for (Node node : cluster.replicaNodes()) {
+            if (!node.hasFailedDirectory || !isReachedBy(node)) {
+                continue;
             }
-            state = next;
+            if (term.isPresent() && term.get().image().isReplicaOnline(node.id, PARTITION)) {
+                step(new Event.LeaderAndIsrResponseReceived(node.id, node.epoch, PartitionSet.EMPTY, PartitionSet.of(PARTITION)));
+                return true;
+            }
+            if (term.isEmpty() && !offline.contains(node.id)) {
+                offline = offline.union(Replicas.of(node.id));
+                write(kafka().brokersGone(state, Replicas.of(node.id), online()));
+                return true;
+            }
         }
+        return false;
     }
 
-    /** Regent's controller also elects outside the ISR after it has compared the logs with that of a live member. */
-    private boolean isUnclean(PartitionState next) {
-        return cluster.setup().unclean()
-                && next.hasLeader()
-                && !state.isr().contains(next.leader())
-                && (term.isEmpty()
-                        || state.isr().stream().noneMatch(id -> cluster.node(id).runs()));
+    /** An election outside the ISR is clean if Regent's controller has compared the log with that of a live member. */
+    private void write(PartitionState next) {
+        if (cluster.setup().unclean() && next.hasLeader() && !state.isr().contains(next.leader())
+                && term.filter(running -> state.isr().stream().anyMatch(id -> running.image().isReplicaOnline(id, PARTITION))).isEmpty()) {
+            cluster.electedUncleanly();
+        }
+        state = next;
     }
 
     // ---- Regent's controller ----
 
     private void decided(RegentTerm next) {
+        decided(next, Transition.Request.NONE);
+    }
+
+    private void decided(RegentTerm next, Transition.Request request) {
+        new Transition(cluster, known, next.image(), request).check();
         term = Optional.of(next);
         write(next.image().state(PARTITION));
-        znodes = RegentZnodes.writtenFrom(next.image());
+        known = next.image().knownBrokers();
     }
 
     private void step(Event event) {
         decided(term.orElseThrow().step(event));
     }
 
-    /** A node finds a death by its connections only if it had any to that process. */
-    boolean suspects(Node observer, Node node) {
-        return node != observer
-                && node.hasSession()
-                && (node.isDeregistered || cluster.isSilent(node) || hasSeenDie(observer, node));
-    }
-
-    private static boolean hasSeenDie(Node observer, Node node) {
-        return node.isDown() && observer.hasHeard(node);
-    }
-
     private boolean deregisters(Node observer, Node node) {
         boolean sharesIsr = state.isr().size() > 1 && state.isr().contains(node.id);
-        return node.isRegent() && hasSeenDie(observer, node) && !(observer.knowsKafkaBroker && sharesIsr);
+        return node.isRegent() && observer.hasSeenDie(node) && !(observer.knowsKafkaBroker && sharesIsr);
     }
 
     private Event.BrokersObserved observe(Node observer) {
@@ -200,7 +191,7 @@ final class ActiveController {
         Set<Integer> suspected = new TreeSet<>();
         List<BrokerRegistration> suspectedRegistrations = new ArrayList<>();
         for (Node node : cluster.nodes()) {
-            if (suspects(observer, node)) {
+            if (node.isIn(observer.verdicts)) {
                 suspected.add(node.id);
                 node.isDeregistered |= deregisters(observer, node);
                 if (node.isRegistered()) {
@@ -210,12 +201,16 @@ final class ActiveController {
                 live.add(node.registration());
             }
         }
-        return new Event.BrokersObserved(live, suspected, suspectedRegistrations, unreachable());
+        return new Event.BrokersObserved(live, suspected, suspectedRegistrations, ids(cluster::isUnreachable), rollCall(observer));
     }
 
-    private Set<Integer> unreachable() {
+    private RollCall rollCall(Node observer) {
+        return new RollCall(ids(node -> node.isIn(observer.verdicts) && observer.hasSeenDie(node)), ids(node -> node.isIn(observer.answered)));
+    }
+
+    private Set<Integer> ids(Predicate<Node> condition) {
         Set<Integer> ids = new TreeSet<>();
-        cluster.replicaNodes().stream().filter(cluster::isUnreachable).forEach(node -> ids.add(node.id));
+        for (Node node : cluster.nodes()) { if (condition.test(node)) { ids.add(node.id); } }
         return ids;
     }
 
@@ -248,7 +243,7 @@ final class ActiveController {
 
     private boolean knowsBrokers(RegentTerm running) {
         for (Node node : cluster.nodes()) {
-            boolean isSuspected = suspects(cluster.node(owner), node);
+            boolean isSuspected = node.isIn(cluster.node(owner).verdicts);
             if (running.image().isSuspected(node.id) != isSuspected
                     || !running.knowsRegistration(node)
                     || running.image().unreachable().contains(node.id) != cluster.isUnreachable(node)
@@ -256,13 +251,13 @@ final class ActiveController {
                 return false;
             }
         }
-        return true;
+        return running.image().rollCall().equals(rollCall(cluster.node(owner)));
     }
 
     private boolean query(RegentTerm running) {
         for (BrokerQuery query : running.queries()) {
             Node node = cluster.node(query.brokerId());
-            if (cluster.node(owner).reaches(node)) {
+            if (isReachedBy(node) && !(node.hasFailedDirectory && query instanceof BrokerQuery.LogEnds)) {
                 decided(running.responded(query, response(node, query)));
                 return true;
             }
@@ -271,7 +266,7 @@ final class ActiveController {
     }
 
     private Event response(Node node, BrokerQuery query) {
-        boolean hasRights = cluster.setup().variant() != Setup.Variant.NO_RIGHTS;
+        boolean hasRights = cluster.setup().hasRights();
         return switch (query) {
             case BrokerQuery.Settings settings ->
                 new Event.SettingsReceived(
@@ -305,8 +300,8 @@ final class ActiveController {
         return node.isRegistered() ? node.epoch : Node.NO_SESSION;
     }
 
-    private Replicas registered() {
-        return cluster.setup().replicas().filter(id -> cluster.node(id).isRegistered());
+    private Replicas online() {
+        return cluster.setup().replicas().filter(id -> cluster.node(id).isRegistered() && !offline.contains(id));
     }
 
     private boolean observeAsKafka(Choices choices) {
@@ -316,10 +311,11 @@ final class ActiveController {
         if (changed.isEmpty()) {
             return false;
         }
+        offline = offline.without(changed);
         Replicas gone = changed.filter(id -> cluster.node(id).epochAtKafkasController != Node.NO_SESSION);
         write(kafka().brokersGone(
-                        state, inArbitraryOrder(gone, choices), registered().without(gone)));
-        write(kafka().brokerStarted(state, registered()));
+                        state, inArbitraryOrder(gone, choices), online().without(gone)));
+        write(kafka().brokerStarted(state, online()));
         cluster.nodes().forEach(each -> each.epochAtKafkasController = registeredEpoch(each));
         return true;
     }
@@ -340,7 +336,7 @@ final class ActiveController {
         PartitionState before = state;
         if (leader.rules.writesIsrItself()) {
             write(state.withIsr(isr, LeaderRecovery.RECOVERED, state.controllerEpoch()));
-        } else if (isReachedBy(leader) && term.isPresent()) {
+        } else if (isReachedBy(leader)) {
             ControllerRequests.PartitionChange change = new ControllerRequests.PartitionChange(
                     ControllerRequests.TopicRef.of(RegentTerm.TOPIC_ID),
                     PARTITION.partition(),
@@ -349,9 +345,7 @@ final class ActiveController {
                     isr,
                     LeaderRecovery.RECOVERED,
                     Map.of());
-            step(new ControllerRequests.AlterPartition(leader.id, leader.epoch, List.of(change)));
-        } else if (isReachedBy(leader)) {
-            write(kafka().alterIsr(state, isr, registered()));
+            request(new ControllerRequests.AlterPartition(leader.id, leader.epoch, List.of(change)), (now, live) -> kafka().alterIsr(now, isr, live));
         }
         if (state.leaderEpoch() == before.leaderEpoch()) {
             leader.role = state;
@@ -360,24 +354,23 @@ final class ActiveController {
     }
 
     void shutDown(Node node) {
-        if (isReachedBy(node) && term.isPresent()) {
-            step(new ControllerRequests.Shutdown(node.id, node.epoch));
-        } else if (isReachedBy(node)) {
-            write(kafka().shutDown(state, node.id, registered()));
+        if (isReachedBy(node)) {
+            request(new ControllerRequests.Shutdown(node.id, node.epoch), (now, live) -> kafka().shutDown(now, node.id, live));
         }
     }
 
     void electPreferred() {
-        if (isRunning() && term.isPresent()) {
-            step(new ControllerRequests.ElectLeaders(ControllerRequests.ElectionType.PREFERRED, Optional.empty()));
-        } else if (isRunning()) {
-            write(kafka().electPreferred(state, registered()));
+        if (isRunning()) {
+            request(new ControllerRequests.ElectLeaders(ControllerRequests.ElectionType.PREFERRED, Optional.empty()), kafka()::electPreferred);
         }
     }
 
-    /** An operator requests an unclean election from Regent's controller. */
-    void electUnclean() {
-        step(new ControllerRequests.ElectLeaders(ControllerRequests.ElectionType.UNCLEAN, Optional.empty()));
+    private void request(Event.Request toRegent, Transition.Request toKafka) {
+        if (term.isPresent()) {
+            decided(term.get().step(toRegent), toKafka);
+        } else {
+            write(toKafka.apply(state, online()));
+        }
     }
 
     // ---- What others see ----
@@ -390,28 +383,24 @@ final class ActiveController {
         return owner;
     }
 
-    int leaderChanges() {
-        return leaderChanges;
-    }
-
     Optional<RegentTerm> term() {
         return term;
     }
 
     /** Whether the next term, if it is Regent's, knows the registrations that earlier ones have handled. */
     boolean hasRecord() {
-        return znodes.known().isKept();
+        return known.isKept();
     }
 
     boolean wasLastRegents() {
         return wasLastRegents;
     }
 
-    boolean isKafkas() {
+    private boolean isKafkas() {
         return owner != NOBODY && term.isEmpty();
     }
 
-    boolean isRunning() {
+    private boolean isRunning() {
         return owner != NOBODY && cluster.node(owner).runs();
     }
 
@@ -419,20 +408,14 @@ final class ActiveController {
         return owner != NOBODY && node.reaches(cluster.node(owner));
     }
 
-    /** Whether clients that ask another broker learn the address of this one. */
-    boolean isInMetadata(Node node) {
-        return term.map(running -> running.image().brokersInMetadata().containsKey(node.id))
-                .orElse(true);
-    }
-
     void addTo(Fingerprint print) {
-        print.add(owner)
-                .add(state.leader())
-                .add(state.hasLeader() ? cluster.setup().replicas().filter(state.isr()::contains) : state.isr());
+        print.add(owner).add(state.leader()).add(state.isr()).add(offline).add(wasLastRegents).add(known.isKept());
         term.ifPresent(running -> running.addTo(print, cluster.replicaNodes()));
-        if (cluster.setup().hasRegent()) {
-            print.add(wasLastRegents);
-            znodes.addTo(print, cluster.replicaNodes());
+        for (Node node : cluster.replicaNodes()) {
+            print.add(known.entry(node.id).isPresent())
+                    .add(known.has(node.id, node.epoch))
+                    .add(node.isRegent() && node.hasSession() && known.has(node.id, node.previousEpoch))
+                    .add(node.isRegent() && known.has(node.id, node.lastCleanEpoch));
         }
         if (isKafkas()) {
             for (Node node : cluster.replicaNodes()) {
@@ -446,7 +429,6 @@ final class ActiveController {
     public String toString() {
         return owner == NOBODY
                 ? "no controller"
-                : "controller " + owner
-                        + (term.isPresent() && !znodes.claims().isEmpty() ? ", " + znodes.claims() : "");
+                : "controller " + owner;
     }
 }

@@ -1,5 +1,7 @@
 package io.regent.controller.search;
 
+import io.regent.controller.ElectionRules;
+import java.util.OptionalLong;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionState;
@@ -7,12 +9,8 @@ import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 
 /**
  * The nodes of a cluster with one partition, their sessions and their logs, and what each {@link Step} does to them. {@link
@@ -22,16 +20,6 @@ final class Cluster {
 
     /** Reactions to one step that do not end within so many rounds never do. */
     private static final int MAX_ROUNDS = 30;
-
-    private static final Set<Step.Kind> INTERRUPTIONS =
-            EnumSet.of(Step.Kind.KILL, Step.Kind.STOP, Step.Kind.PAUSE, Step.Kind.CUT_POWER, Step.Kind.STOP_ALL);
-
-    /** What clients can do with the partition, in ascending order. */
-    enum Service {
-        NONE,
-        READS_AND_ACKS_1,
-        ACKS_ALL
-    }
 
     private final Setup setup;
     private final List<Node> nodes = new ArrayList<>();
@@ -44,29 +32,19 @@ final class Cluster {
     private long lastZxid;
     private int stepCount;
 
-    /** Whether followers that have caught up join the ISR during the present step. It holds in each new copy. */
-    private boolean expandsIsr = true;
+    /** The records that were acknowledged with acks=all or read, as bits by number. */
+    private int committed;
 
-    /** The records that were acknowledged with acks=all, at once or as a retried duplicate, and that some disk still has. */
-    private int acknowledged;
+    /** Whether a log was damaged or an election was unclean, so that the history may lose records. */
+    private boolean mayLoseRecords;
 
-    /** The records that a consumer has read. */
-    private int read;
-
-    /** Whether a replica has led that may lack acknowledged records, because it was damaged or was elected uncleanly. */
-    private boolean mayHaveLost;
-
-    /** Whether the last step was a change of the controller that took the leader from a partition that served. */
-    private boolean hasDeposedHealthyLeader;
-
-    /** A cluster whose replicas all have the acknowledged record 0. */
-    Cluster(Setup setup, Choices choices) {
+    private Cluster(Setup setup, Choices choices) {
         this.setup = setup;
         this.minIsr = setup.minIsr();
         this.recordEpochs = List.of(0);
         for (int id = 1; id <= setup.nodes().size(); id++) {
             Node node = new Node(id, setup.rulesOf(id));
-            node.log = id <= setup.replicaCount() ? 1 : 0;
+            node.log = id <= setup.replicaCount() ? Log.EMPTY.append(0) : Log.EMPTY;
             nodes.add(node);
             register(node);
         }
@@ -75,113 +53,64 @@ final class Cluster {
         settle(choices);
     }
 
-    private Cluster(Cluster other, Setup setup) {
-        this.setup = setup;
-        other.nodes.forEach(node -> nodes.add(node.copyWith(setup.rulesOf(node.id))));
+    private Cluster(Cluster other) {
+        this.setup = other.setup;
+        other.nodes.forEach(node -> nodes.add(node.copy()));
         this.controller = other.controller.copyFor(this);
         this.recordEpochs = other.recordEpochs;
         this.minIsr = other.minIsr;
         this.lastZxid = other.lastZxid;
         this.stepCount = other.stepCount;
-        this.acknowledged = other.acknowledged;
-        this.read = other.read;
-        this.mayHaveLost = other.mayHaveLost;
+        this.committed = other.committed;
+        this.mayLoseRecords = other.mayLoseRecords;
     }
 
-    /** The states that an action can take a copy of this cluster to. */
-    List<Cluster> outcomes(BiConsumer<Cluster, Choices> action) {
+    /** A cluster whose replicas all have the acknowledged record 0. */
+    static Cluster healthy(Setup setup) {
+        return Choices.outcomes(choices -> new Cluster(setup, choices)).getFirst();
+    }
+
+    /**
+     * The states in which a copy of this cluster can be when it has reacted to a step.
+     *
+     * @throws IllegalStateException if a {@link Property} is violated on the way
+     */
+    List<Cluster> after(Step step) {
         return Choices.outcomes(choices -> {
-            Cluster copy = new Cluster(this, setup);
-            action.accept(copy, choices);
+            Cluster copy = new Cluster(this);
+            copy.apply(step, choices);
             return copy;
         });
     }
 
-    /** A copy with Kafka's brokers in the places of Regent's. */
-    Cluster withoutRegent(Choices choices) {
-        Cluster kafka = new Cluster(this, setup.withoutRegent());
-        kafka.controller.continueAsKafka(choices);
-        return kafka;
-    }
-
-    /** Applies a step, and lets the cluster react to it. */
-    void apply(Step step, Choices choices) {
+    private void apply(Step step, Choices choices) {
         int now = ++stepCount;
-        Node node = step.node() == 0 ? nodes.getFirst() : node(step.node());
-        if (node.isStarting && step.node() > 0 && step.kind() != Step.Kind.END_SESSION) {
-            if (INTERRUPTIONS.contains(step.kind()) && mayInterruptStart(node, choices)) {
-                return;
-            }
-            finishSlowStarts(slow -> slow == node, choices);
-        }
-        if (step.kind() != Step.Kind.START) {
-            boolean concernsAll = step.node() == 0 && step.kind().isFault();
-            if (concernsAll && INTERRUPTIONS.contains(step.kind())) {
-                nodes.forEach(each -> mayInterruptStart(each, choices));
-            }
-            finishSlowStarts(slow -> concernsAll || !slow.hasSession(), choices);
-        }
+        Node node = node(Math.max(1, step.node()));
         switch (step.kind()) {
-            case WRITE -> write();
-            case FETCH -> fetch(node);
-            case START -> startOrDelay(node, choices);
-            case RESUME -> {
-                if (node.isDown()) {
-                    startOrDelay(node, choices);
-                } else {
-                    resume(node);
-                }
-            }
+            case WRITE -> write(node);
+            case FETCH -> node.log = node(node.role.leader()).log;
+            case START -> start(node, choices);
+            case REPORT -> node.isPauseReported = true;
+            case RESUME -> resume(node);
             case CUT -> node.isCut = true;
             case RECONNECT -> node.isCut = false;
             case KILL -> end(node, Node.Status.KILLED, now);
-            case STOP -> stop(node, now, choices);
+            case STOP -> stop(node, now);
             case PAUSE -> pause(node, now);
-            case LOSE_TAIL -> damage(node, Logs.withoutLast(node.log));
-            case EMPTY_DISK -> damage(node, 0);
+            case LOSE_TAIL -> damage(node, node.log.truncateTo(node.log.end() - 1));
+            case EMPTY_DISK -> damage(node, Log.EMPTY);
+            case FAIL_DIRECTORY -> failDirectory(node);
+            case DELETE_RECORDS -> deleteRecords(leader().orElseThrow());
             case END_SESSION -> endSessionsUpTo(node.silentSince, choices);
             case WAIT -> waitLong(choices);
-            case MOVE_CONTROLLER -> moveController(node, choices);
+            case MOVE_CONTROLLER -> controller.elect(node, choices);
             case ELECT_PREFERRED -> controller.electPreferred();
             case CHANGE_MIN_ISR -> minIsr = minIsr == 1 ? 2 : 1;
             case CUT_POWER -> endAll(Node.Status.KILLED, now);
             case STOP_ALL -> endAll(Node.Status.STOPPED, now);
-            case STALL_ZOOKEEPER -> stallZooKeeper(choices);
+            case STALL_ZOOKEEPER -> nodes.forEach(this::endSession);
         }
         settle(choices);
-    }
-
-    /** Applies a step during which no follower joins the ISR. */
-    void applyWithoutJoining(Step step, Choices choices) {
-        expandsIsr = false;
-        apply(step, choices);
-    }
-
-    /** Makes a node the controller unless it is already. If it is waiting for its old session, only that session ends. */
-    void ensureController(int id, Choices choices) {
-        Node node = node(id);
-        if (node.isStarting) {
-            node.isStarting = false;
-            endSession(node);
-            settle(choices);
-            start(node, choices);
-            settle(choices);
-        }
-        if (controller.owner() != id) {
-            moveController(node, choices);
-        }
-    }
-
-    private void moveController(Node node, Choices choices) {
-        if (!setup.mayBeController(node.id)) {
-            return;
-        }
-        boolean serves = controller.isRunning()
-                && leader().filter(leader -> !leader.isCut).isPresent();
-        int changes = controller.leaderChanges();
-        controller.elect(node, choices);
-        settle(choices);
-        hasDeposedHealthyLeader = serves && controller.leaderChanges() != changes && setup.hasRegent();
     }
 
     // ---- Processes and sessions ----
@@ -192,62 +121,25 @@ final class Cluster {
         node.lastCleanEpoch = node.epoch;
         node.isDeregistered = false;
         node.silentSince = 0;
-        if (!node.isRegent() || node.previousEpoch == RegistrationMark.UNCLEAN) {
-            nodes.forEach(other -> other.crashed |= other.isReported ? 1 << node.id : 0);
+        for (Node other : nodes) {
+            other.verdicts &= ~node.bit();
+            other.answered &= ~node.bit();
         }
     }
 
-    /**
-     * Kafka's broker waits for its old session, and the next steps may come before that ends. Brokers that are started one after the other
-     * also race, which matters while none of them leads.
-     */
-    private void startOrDelay(Node node, Choices choices) {
-        boolean mayBeOvertaken =
-                !setup.hasRegent() && (node.hasSession() || (node.id <= setup.replicaCount() && !hasLeader()));
-        if (mayBeOvertaken && choices.pick(2) == 1) {
-            node.isStarting = true;
-        } else {
-            start(node, choices);
-        }
-    }
-
-    /** Returns whether the fault finds Kafka's broker still waiting for its old session, so that it has never registered. */
-    private static boolean mayInterruptStart(Node node, Choices choices) {
-        boolean interrupts = node.isStarting && node.hasSession() && choices.pick(2) == 1;
-        node.isStarting &= !interrupts;
-        return interrupts;
-    }
-
-    private void finishSlowStarts(Predicate<Node> isDue, Choices choices) {
-        for (Node node : nodes) {
-            if (node.isStarting && isDue.test(node)) {
-                node.isStarting = false;
-                start(node, choices);
-                settle(choices);
-            }
-        }
-    }
-
+    /** The time limit of a starting broker's wait is that in which all silent sessions end. */
     private void start(Node node, Choices choices) {
-        if (node.hasSession() && !mayRegisterEarly(node)) {
-            endSessionsUpTo(node.silentSince, choices);
+        while (firstSilence() > 0 && waitsToRegister(node)) {
+            endSessionsUpTo(firstSilence(), choices);
         }
-        mayOutlastController(choices);
         endSession(node);
         node.status = Node.Status.RUNNING;
-        node.wasPaused = false;
-        for (Node other : nodes) {
-            other.heard &= ~(1 << node.id);
-            other.seenAlive &= ~(1 << node.id);
-        }
+        nodes.forEach(other -> other.heard &= ~node.bit());
     }
 
-    /** A start of Kafka's broker takes seconds, and its controlled shutdown is retried. A failed controller's session may end meanwhile. */
-    private void mayOutlastController(Choices choices) {
-        int owner = controller.owner();
-        if (!setup.hasRegent() && owner > 0 && node(owner).silentSince > 0 && choices.pick(2) == 1) {
-            endSessionsUpTo(node(owner).silentSince, choices);
-        }
+    private boolean waitsToRegister(Node node) {
+        boolean hasCrashed = node.isRegent() && node.lastCleanEpoch == RegistrationMark.UNCLEAN;
+        return (hasCrashed && ElectionRules.delaysRegistration(state(), node.id)) || (node.hasSession() && !mayRegisterEarly(node));
     }
 
     /** A Regent broker does not wait for its old session if the controller that handles its restart is sure to be Regent's. */
@@ -262,20 +154,18 @@ final class Cluster {
         return nodes.stream().anyMatch(node -> !node.isRegent() && node.hasSession());
     }
 
-    private void pause(Node node, int now) {
+    private static void pause(Node node, int now) {
         node.status = Node.Status.PAUSED;
-        node.wasPaused = true;
         node.silentSince = now;
     }
 
     private static void resume(Node node) {
         node.status = Node.Status.RUNNING;
-        node.wasPaused = false;
+        node.isPauseReported = false;
         node.silentSince = 0;
     }
 
-    private void stop(Node node, int now, Choices choices) {
-        mayOutlastController(choices);
+    private void stop(Node node, int now) {
         controller.shutDown(node);
         end(node, Node.Status.STOPPED, now);
         endSession(node);
@@ -285,19 +175,20 @@ final class Cluster {
         if (node.runs()) {
             node.silentSince = now;
         }
-        if (how == Node.Status.KILLED) {
+        if (how == Node.Status.KILLED || node.hasFailedDirectory) {
             node.lastCleanEpoch = RegistrationMark.UNCLEAN;
         }
         if (node.isCut) {
             // No connection to it closes.
-            nodes.forEach(other -> other.heard &= ~(1 << node.id));
+            nodes.forEach(other -> other.heard &= ~node.bit());
         }
         node.status = how;
         node.role = PartitionState.NONE;
         node.heard = 0;
         node.knowsKafkaBroker = false;
-        node.seenAlive = 0;
-        node.successors = 0;
+        node.verdicts = 0;
+        node.answered = 0;
+        node.hasFailedDirectory = false;
         node.isReported = false;
     }
 
@@ -311,21 +202,11 @@ final class Cluster {
         }
     }
 
-    /** The nodes register again within moments of each other, so Kafka's next controller may miss one of them at first. */
-    private void stallZooKeeper(Choices choices) {
-        nodes.forEach(this::endSession);
-        int late = setup.hasRegent() ? 0 : choices.pick(setup.replicaCount() + 1);
-        if (late > 0 && node(late).runs()) {
-            pause(node(late), 0);
-            settle(choices);
-            resume(node(late));
-        }
-    }
-
     private void endSession(Node node) {
         node.epoch = Node.NO_SESSION;
         node.isDeregistered = false;
         node.silentSince = 0;
+        node.isPauseReported = false;
         controller.sessionEnded(node);
     }
 
@@ -362,24 +243,18 @@ final class Cluster {
         }
     }
 
-    /** Waits longer than any timer, while all followers fetch that can. */
-    void recover(Choices choices) {
-        finishSlowStarts(slow -> true, choices);
-        settle(choices);
-        fetchAll(choices);
-        waitLong(choices);
-        fetchAll(choices);
-    }
-
     /** Lets the controller and the brokers react until nothing changes. */
-    void settle(Choices choices) {
+    private void settle(Choices choices) {
         boolean changed = true;
         for (int round = 0; changed; round++) {
             requireEnd(round);
             nodes.forEach(this::keepRegistered);
+            nodes.forEach(this::watchPeers);
             changed = controller.react(choices);
-            leader().ifPresent(this::commit);
-            changed |= expandsIsr && expandIsr();
+            nodes.forEach(this::commit);
+            // Followers truncate what the leader lacks, so it is lost from the moment at which that broker leads.
+            leader().ifPresent(leader -> Property.KEEPS_COMMITTED_RECORDS.require(mayLoseRecords || (committed & ~leader.log.records()) == 0, this));
+            changed |= expandIsr();
         }
     }
 
@@ -395,31 +270,39 @@ final class Cluster {
         if (node.runs() && (!node.isRegistered() || (wasReported && !node.isReported && controller.wasLastRegents()))) {
             register(node);
         }
-        for (Node other : nodes) {
-            node.heard |= node.reaches(other) ? 1 << other.id : 0;
-            node.successors |= other.isRegistered()
-                            && !isSilent(other)
-                            && !isUnreachable(other)
-                            && other != node
-                            && (node.crashed & (1 << other.id)) == 0
-                    ? 1 << other.id
-                    : 0;
+    }
+
+    /** Updates the verdicts of a Regent node. Each new one begins a roll call, which all nodes in reach answer. */
+    private void watchPeers(Node node) {
+        if (!node.runs() || !node.isRegent()) {
+            return;
         }
-        node.seenAlive |= node.heard;
-        node.knowsKafkaBroker |= node.runs() && hasKafkaBroker();
-        node.successors = node.isReported && node.runs() ? node.successors : 0;
-        node.crashed = node.isReported && node.runs() ? node.crashed : 0;
+        int reached = 0;
+        int verdicts = 0;
+        int sessions = 0;
+        for (Node other : nodes) {
+            if (other.hasSession()) {
+                sessions |= other.bit();
+                reached |= node.reaches(other) ? other.bit() : 0;
+                verdicts |= other != node && (other.isDeregistered || isSilent(other) || node.hasSeenDie(other)) ? other.bit() : 0;
+            }
+        }
+        int earlierAnswers = (verdicts & ~node.verdicts) == 0 ? node.answered & sessions : 0;
+        node.answered = verdicts == 0 ? 0 : (earlierAnswers | reached) & setup.replicaBits();
+        node.verdicts = verdicts;
+        node.heard = (node.heard & sessions) | reached;
+        node.knowsKafkaBroker = node.knowsKafkaBroker || hasKafkaBroker();
     }
 
     /** Whether the witnesses have a verdict of silence on which the controller acts. Kafka's brokers get none behind a cut. */
-    boolean isSilent(Node node) {
-        return setup.variant() != Setup.Variant.NO_WITNESSES
-                && (node.isCut ? node.isRegent() : node.wasPaused && node.hasSession());
+    private boolean isSilent(Node node) {
+        return setup.hasWitnesses()
+                && (node.isCut ? node.isRegent() : node.isPauseReported);
     }
 
     /** Whether the witnesses have a verdict on a Kafka broker behind a cut, which keeps its leaders. */
     boolean isUnreachable(Node node) {
-        return setup.variant() != Setup.Variant.NO_WITNESSES && node.isCut && !node.isRegent() && node.hasSession();
+        return setup.hasWitnesses() && node.isCut && !node.isRegent() && node.hasSession();
     }
 
     // ---- Records ----
@@ -436,87 +319,66 @@ final class Cluster {
                 && node(state.leader()).role.leaderEpoch() == state.leaderEpoch();
     }
 
-    Service service() {
-        return leader().filter(leader -> controller.isInMetadata(leader) && !isFenced(leader))
-                .map(leader -> state().isr().size() >= minIsr
-                                && state().isr().stream().allMatch(id -> id == leader.id || follows(node(id)))
-                        ? Service.ACKS_ALL
-                        : Service.READS_AND_ACKS_1)
-                .orElse(Service.NONE);
+    private void write(Node leader) {
+        leader.log = leader.log.append(recordEpochs.size());
+        recordEpochs = new ArrayList<>(recordEpochs);
+        recordEpochs.add(leader.role.leaderEpoch());
     }
 
-    boolean isFenced(Node leader) {
-        return leader.successors != 0
-                && leader.role.isr().stream().anyMatch(id -> (leader.successors & (1 << id)) != 0);
-    }
-
-    /** A record that no leader accepts still gets its number, which is the same in all clusters of a trial. */
-    private void write() {
-        int record = 1 << recordEpochs.size();
-        List<Integer> epochs = new ArrayList<>(recordEpochs);
-        epochs.add(state().leaderEpoch());
-        recordEpochs = epochs;
-        if (service() != Service.NONE) {
-            leader().orElseThrow().log |= record;
-        }
-    }
-
-    /** Whether the node is a follower that fetches from the leader. */
+    /** Whether the node fetches from the broker that it knows as the leader. */
     boolean follows(Node node) {
-        PartitionState state = state();
-        return node.id <= setup.replicaCount()
-                && node.id != state.leader()
-                && node.role.leaderEpoch() == state.leaderEpoch()
-                && hasLeader()
-                && node.reaches(node(state.leader()));
+        return node.role.hasLeader() && follows(node, node(node.role.leader()));
+    }
+
+    private static boolean follows(Node node, Node leader) {
+        return node != leader && node.role.leaderEpoch() == leader.role.leaderEpoch() && node.reaches(leader);
     }
 
     boolean hasCaughtUp(Node node) {
-        return follows(node) && node.log == node(state().leader()).log;
+        return follows(node) && node.log.records() == node(node.role.leader()).log.records();
     }
 
-    private void fetch(Node node) {
-        if (follows(node)) {
-            node.log = leader().orElseThrow().log;
-        }
-    }
-
-    void fetchAll(Choices choices) {
-        if (nodes.stream().anyMatch(node -> follows(node) && !hasCaughtUp(node))) {
-            nodes.forEach(this::fetch);
-            settle(choices);
-        }
-    }
-
-    private void damage(Node node, int remainingLog) {
-        node.log = remainingLog;
-        node.isDamaged = true;
+    private void damage(Node node, Log remaining) {
+        node.log = remaining;
         node.lastCleanEpoch = RegistrationMark.UNCLEAN;
-        acknowledged &= nodes.stream().mapToInt(each -> each.log).reduce(0, (first, second) -> first | second);
+        mayLoseRecords = true;
     }
 
-    /**
-     * Raises the high watermark. Consumers read up to it. Producers retry until they have a response, so a record below it is
-     * acknowledged whichever leader has appended it.
-     */
-    private void commit(Node leader) {
-        mayHaveLost |= leader.isDamaged;
-        int committed = leader.log;
+    private static void failDirectory(Node node) {
+        node.hasFailedDirectory = true;
+        node.role = PartitionState.NONE;
+    }
+
+    private void deleteRecords(Node leader) {
+        int offset = Integer.bitCount(belowHighWatermark(leader));
         for (Node node : nodes) {
-            node.isDamaged &= !hasCaughtUp(node);
-            if (node != leader && state().isr().contains(node.id)) {
-                committed &= follows(node) && Logs.isPrefix(node.log, leader.log) ? node.log : 0;
+            if (node == leader || (follows(node, leader) && node.log.isPrefixOf(leader.log))) {
+                node.log = node.log.deleteBefore(offset);
             }
         }
-        boolean hasMinIsr = state().isr().size() >= minIsr;
-        acknowledged |= hasMinIsr ? committed : 0;
-        read |= hasMinIsr || !leader.rules.holdsHighWatermarkBelowMinIsr() ? committed : 0;
+    }
+
+    /** Consumers read up to the high watermark, and producers retry until a record below it is acknowledged. */
+    private void commit(Node node) {
+        committed |= node.leads() ? belowHighWatermark(node) : 0;
+    }
+
+    /** The records that a broker can commit with the ISR that it knows, which may be stale. */
+    private int belowHighWatermark(Node leader) {
+        Replicas isr = leader.role.isr();
+        int records = isr.size() < minIsr && leader.rules.holdsHighWatermarkBelowMinIsr() ? 0 : leader.log.records();
+        for (Node node : nodes) {
+            if (node != leader && isr.contains(node.id)) {
+                records &= follows(node, leader) && node.log.isPrefixOf(leader.log) ? node.log.records() : 0;
+            }
+        }
+        return records;
     }
 
     private boolean expandIsr() {
         for (Node node : nodes) {
             if (!state().isr().contains(node.id)
-                    && hasCaughtUp(node)
+                    && node.role.leaderEpoch() == state().leaderEpoch() && hasCaughtUp(node)
                     && controller.alterIsr(leader().orElseThrow(), state().isr().union(Replicas.of(node.id)))) {
                 return true;
             }
@@ -527,7 +389,7 @@ final class Cluster {
     /** A leader keeps a follower that has its whole log, also one that does not fetch. */
     private void dropLaggingFollowers(Choices choices) {
         leader().ifPresent(leader -> {
-            Replicas isr = state().isr().filter(id -> node(id).log == leader.log);
+            Replicas isr = state().isr().filter(id -> node(id).log.records() == leader.log.records());
             if (!isr.equals(state().isr()) && controller.alterIsr(leader, isr)) {
                 settle(choices);
             }
@@ -536,8 +398,11 @@ final class Cluster {
 
     /** The response of a broker to the controller's query. */
     LogEnd logEnd(Node node, LogQuestion question) {
-        int log = Logs.firstRecords(node.log, question.limit());
-        return new LogEnd(log == 0 ? LogEnd.NO_EPOCH : recordEpochs.get(Logs.last(log)), Integer.bitCount(log));
+        Log log = node.log.truncateTo(question.limit());
+        int epoch = log.isEmpty() ? LogEnd.NO_EPOCH : recordEpochs.get(log.lastRecord());
+        return question.hasLimit()
+                ? new LogEnd(epoch, log.end(), log.isEmpty() ? OptionalLong.empty() : OptionalLong.of(log.lastRecord()))
+                : new LogEnd(epoch, log.end()).startingAt(log.start());
     }
 
     // ---- What others see ----
@@ -570,87 +435,39 @@ final class Cluster {
         return minIsr;
     }
 
-    /** The records that all members of the ISR have. */
-    int replicated() {
-        return state().isr().stream().map(id -> node(id).log).reduce(-1, (first, second) -> first & second);
-    }
-
     int recordCount() {
         return recordEpochs.size();
     }
 
-    int acknowledged() {
-        return acknowledged;
-    }
-
-    int read() {
-        return read;
-    }
-
-    boolean mayHaveLost() {
-        return mayHaveLost;
-    }
-
-    /** Whether a damaged replica is registered and in the ISR, because no controller has noticed its restart. */
-    boolean hasMissedDamage() {
-        return replicaNodes().stream()
-                .anyMatch(node ->
-                        node.isDamaged && !node.isDown() && state().isr().contains(node.id));
-    }
-
     void electedUncleanly() {
-        mayHaveLost = true;
-    }
-
-    /** Whether all nodes run, and the partition {@link #isInSync}. */
-    boolean isHealthy() {
-        return isInSync() && nodes.stream().allMatch(node -> node.runs() && !node.isCut);
-    }
-
-    /** Whether all replicas are in the ISR, run, and have the same log. */
-    boolean isInSync() {
-        return state().isr().size() == setup.replicaCount()
-                && replicaNodes().stream().allMatch(node -> node.id == state().leader() || hasCaughtUp(node));
-    }
-
-    boolean hasDeposedHealthyLeader() {
-        return hasDeposedHealthyLeader;
-    }
-
-    /** The records that the leader lacks. Followers truncate them, so they are lost from the moment at which it leads. */
-    int lost() {
-        return leader().map(leader -> ~leader.log).orElse(0);
+        mayLoseRecords = true;
     }
 
     /**
-     * Stops checking the lost records, since their loss was found to be no worse than Kafka's. In a healthy cluster, earlier damage and
-     * unclean elections can cause no further loss.
+     * Epochs and times count only by their order, so that histories of different lengths can reach the same state.
+     *
+     * @param mayWrite whether another record may follow. Otherwise the epochs of records matter only to each other
      */
-    void forgetChecked() {
-        acknowledged &= ~lost();
-        read &= ~lost();
-        if (isHealthy()) {
-            mayHaveLost = false;
-            nodes.forEach(node -> node.isDamaged = false);
-        }
-    }
-
-    /** Epochs and times count only by their order, so that histories of different lengths can reach the same state. */
-    long fingerprint() {
-        Fingerprint print = new Fingerprint()
-                .add(setup.hasRegent())
-                .add(hasDeposedHealthyLeader)
-                .add(minIsr)
-                .add(acknowledged)
-                .add(mayHaveLost)
-                .add(recordCount());
-        // Nothing depends on what consumers of the yardstick have read, or on the epochs of its records.
-        for (int record = 0; setup.hasRegent() && record < recordCount(); record++) {
-            int next = record + 1 < recordCount() ? recordEpochs.get(record + 1) : state().leaderEpoch();
-            print.add(recordEpochs.get(record) == next).add(read);
+    long fingerprint(boolean mayWrite) {
+        Fingerprint print = new Fingerprint().add(minIsr).add(mayLoseRecords ? -1 : committed).add(recordCount());
+        BitSet epochs = new BitSet();
+        epochs.set(state().leaderEpoch());
+        if (mayWrite) {
+            recordEpochs.forEach(epochs::set);
         }
         for (Node node : nodes) {
-            node.addTo(print, state(), node.id <= setup.replicaCount());
+            if (node.role.hasLeader()) {
+                epochs.set(node.role.leaderEpoch());
+            }
+        }
+        print.add(epochs.cardinality());
+        for (int epoch : recordEpochs) {
+            recordEpochs.forEach(other -> print.add(epoch < other));
+            print.add(mayWrite ? epochs.get(0, epoch).cardinality() : 0);
+        }
+        for (Node node : nodes) {
+            node.addTo(print, node.id <= setup.replicaCount());
+            print.add(node.role.hasLeader() ? epochs.get(0, node.role.leaderEpoch()).cardinality() : -1);
             int earlier = 0;
             for (Node other : nodes) {
                 earlier += other.silentSince < node.silentSince ? 1 : 0;
@@ -663,11 +480,8 @@ final class Cluster {
 
     @Override
     public String toString() {
-        List<String> logs = new ArrayList<>();
-        for (Node node : replicaNodes()) {
-            logs.add(BitSet.valueOf(new long[] {node.log}).toString());
-        }
-        return "leader " + state().leader() + ", ISR " + state().isr() + ", logs " + String.join(" ", logs) + ", "
+        List<Log> logs = replicaNodes().stream().map(node -> node.log).toList();
+        return "leader " + state().leader() + ", ISR " + state().isr() + ", logs " + logs + ", "
                 + controller;
     }
 }

@@ -19,10 +19,11 @@ final class Fingerprint {
         return add(value ? 1 : 0);
     }
 
+    /** Ignores the order of the replicas. */
     Fingerprint add(Replicas replicas) {
         long packed = 0;
         for (int i = 0; i < replicas.size(); i++) {
-            packed = packed * 8 + replicas.get(i);
+            packed |= 1L << replicas.get(i);
         }
         return add(packed);
     }

@@ -1,5 +1,6 @@
 package io.regent.controller.search;
 
+import io.regent.metadata.Replicas;
 import io.regent.controller.GivenBrokers;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PartitionState;
@@ -42,35 +43,27 @@ final class Node {
     /** What the next mark will say: the last broker epoch, unless the node has crashed since. */
     long lastCleanEpoch = RegistrationMark.UNCLEAN;
 
-    /** See {@link Logs}. */
-    int log;
+    Log log = Log.EMPTY;
 
-    /** Whether the log was damaged after it last was equal to a leader's. */
-    boolean isDamaged;
+    boolean hasFailedDirectory;
 
-    /** The last state that a controller has sent to this process. */
+    /** The last state that a controller has sent to this process, and that the process has applied. */
     PartitionState role = PartitionState.NONE;
 
     /** The nodes whose present process has responded to this one, as bits by id. */
     int heard;
 
-    /** The nodes whose present or last process has responded to this one, also before a cut, as bits by id. */
-    int seenAlive;
+    /** The nodes that this process suspects, as bits by id. */
+    int verdicts;
 
-    /** The brokers that have been live since this one was reported, as bits by id. Its fence is closed if one of them is in the ISR. */
-    int successors;
-
-    /** The brokers that have restarted after a crash since this one was reported, as bits by id. They cannot take over. */
-    int crashed;
+    /** The replicas whose registration has answered this process since its latest verdict, as bits by id. */
+    int answered;
 
     /** Whether this process has seen a registration of a Kafka broker. */
     boolean knowsKafkaBroker;
 
-    /** Whether the process was paused after it last ran. */
-    boolean wasPaused;
-
-    /** Whether the node has been started, but is slow, or waits for its old session. */
-    boolean isStarting;
+    /** Whether the witnesses have noticed that the process is paused. */
+    boolean isPauseReported;
 
     /** Whether this process knows that the witnesses report it as silent. */
     boolean isReported;
@@ -83,26 +76,24 @@ final class Node {
         this.rules = rules;
     }
 
-    Node copyWith(BrokerRules newRules) {
-        Node copy = new Node(id, newRules);
+    Node copy() {
+        Node copy = new Node(id, rules);
         copy.status = status;
         copy.isCut = isCut;
         copy.epoch = epoch;
-        copy.isDeregistered = isDeregistered && !newRules.isKafka();
+        copy.isDeregistered = isDeregistered;
         copy.silentSince = silentSince;
         copy.previousEpoch = previousEpoch;
         copy.lastCleanEpoch = lastCleanEpoch;
         copy.log = log;
-        copy.isDamaged = isDamaged;
+        copy.hasFailedDirectory = hasFailedDirectory;
         copy.role = role;
         copy.heard = heard;
-        copy.seenAlive = seenAlive;
-        copy.successors = newRules.isKafka() ? 0 : successors;
-        copy.crashed = newRules.isKafka() ? 0 : crashed;
+        copy.verdicts = verdicts;
+        copy.answered = answered;
         copy.knowsKafkaBroker = knowsKafkaBroker;
-        copy.wasPaused = wasPaused;
-        copy.isStarting = isStarting;
-        copy.isReported = isReported && !newRules.isKafka();
+        copy.isPauseReported = isPauseReported;
+        copy.isReported = isReported;
         copy.epochAtKafkasController = epochAtKafkasController;
         return copy;
     }
@@ -131,12 +122,22 @@ final class Node {
         return runs() && other.runs() && (other == this || (!isCut && !other.isCut));
     }
 
-    boolean hasHeard(Node other) {
-        return (heard & (1 << other.id)) != 0;
+    /** Whether the broker acts as the leader, whatever ZooKeeper says. */
+    boolean leads() {
+        return runs() && role.leader() == id;
     }
 
-    boolean hasSeenAlive(Node other) {
-        return (seenAlive & (1 << other.id)) != 0;
+    /** A node finds a death by its connections only if it had any to that process. */
+    boolean hasSeenDie(Node other) {
+        return other.isDown() && other.isIn(heard);
+    }
+
+    int bit() {
+        return 1 << id;
+    }
+
+    boolean isIn(int bits) {
+        return (bits & bit()) != 0;
     }
 
     BrokerRegistration registration() {
@@ -153,25 +154,22 @@ final class Node {
     }
 
     /** Adds all but epochs and times, which only the cluster can compare. */
-    void addTo(Fingerprint print, PartitionState current, boolean isReplica) {
-        print.add(runs())
-                .add(isDown())
-                .add(hasSession())
-                .add(wasPaused && hasSession())
-                .add(isDeregistered)
-                .add(isStarting)
-                .add(isRegent() && knowsKafkaBroker)
-                .add(isRegent() ? heard : 0)
-                .add(isRegent() ? seenAlive : 0);
+    void addTo(Fingerprint print, boolean isReplica) {
+        print.add(runs()).add(isDown()).add(hasSession()).add(isPauseReported).add(isDeregistered);
+        if (isRegent()) {
+            print.add(knowsKafkaBroker).add(heard).add(verdicts).add(answered);
+        }
         if (isReplica) {
             print.add(status == Status.KILLED)
                     .add(isCut)
-                    .add(log)
-                    .add(isDamaged)
+                    .add(log.records())
+                    .add(log.start())
+                    .add(hasFailedDirectory)
                     .add(isReported)
-                    .add(successors)
-                    .add(crashed)
-                    .add(role.leaderEpoch() == current.leaderEpoch());
+                    .add(isRegent() && hasSession() && previousEpoch == RegistrationMark.UNCLEAN)
+                    .add(isRegent() && lastCleanEpoch == RegistrationMark.UNCLEAN)
+                    .add(role.leader())
+                    .add(role.leader() == id ? role.isr() : Replicas.NONE);
         }
     }
 }

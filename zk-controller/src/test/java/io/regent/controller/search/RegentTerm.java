@@ -1,5 +1,9 @@
 package io.regent.controller.search;
 
+import io.regent.controller.event.StoredHistory;
+import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.Operations;
+import io.regent.metadata.LogEnd;
 import io.regent.controller.Controller;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.Term;
@@ -29,14 +33,12 @@ import java.util.TreeMap;
  *
  * @param queries those that no broker has responded to yet
  * @param timeoutTick that of the last timer that is running
- * @param warning the last one that the term has logged about the partition
  */
 record RegentTerm(
         Controller controller,
         ClusterImage image,
         List<BrokerQuery> queries,
-        OptionalLong timeoutTick,
-        String warning) {
+        OptionalLong timeoutTick) {
 
     static final PartitionId PARTITION = new PartitionId("orders", 0);
     static final TopicId TOPIC_ID = new TopicId(1, 1);
@@ -49,10 +51,9 @@ record RegentTerm(
             Setup setup,
             Term term,
             Event.BrokersObserved brokers,
-            Set<Integer> unconfirmed,
             PartitionState state,
             Map<String, String> topicConfig,
-            RegentZnodes znodes) {
+            KnownBrokers known) {
         TopicImage topic = TopicImage.of(
                 PARTITION.topic(),
                 TOPIC_ID,
@@ -63,19 +64,19 @@ record RegentTerm(
         ClusterImage loaded = ClusterImage.of(brokers.brokers(), List.of(topic), Set.of())
                 .edit()
                 .setSuspected(brokers.suspected(), brokers.suspectedRegistrations())
-                .setUnconfirmed(unconfirmed)
+                .setRollCall(brokers.rollCall())
                 .setUnreachable(brokers.unreachable())
                 .image();
         ControllerSettings settings =
                 new ControllerSettings(setup.unclean(), 1, (short) 1, true, 10, ProtocolLevel.NEWEST);
-        return new RegentTerm(new Controller(settings, term), ClusterImage.EMPTY, List.of(), OptionalLong.empty(), "")
+        return new RegentTerm(new Controller(settings, term), ClusterImage.EMPTY, List.of(), OptionalLong.empty())
                 .step(new Event.ClusterLoaded(
-                        loaded, new TreeMap<>(), znodes.history(), Optional.of(ProtocolLevel.NEWEST)));
+                        loaded, new TreeMap<>(), new StoredHistory(known, Operations.NONE, true), Optional.of(ProtocolLevel.NEWEST)));
     }
 
     /** Without rights a minimum of 2 is a static setting of the brokers, so that the controller cannot know it. */
     static Map<String, String> topicConfig(Setup setup, int minIsr) {
-        return setup.variant() == Setup.Variant.NO_RIGHTS && minIsr == 2 ? Map.of() : MIN_ISR_CONFIGS.get(minIsr - 1);
+        return !setup.hasRights() && minIsr == 2 ? Map.of() : MIN_ISR_CONFIGS.get(minIsr - 1);
     }
 
     RegentTerm step(Event event) {
@@ -88,31 +89,23 @@ record RegentTerm(
         open.addAll(decision.followUps().queries());
         open.removeIf(query -> !decision.image().isLive(query.brokerId(), query.brokerEpoch()));
         OptionalLong started = decision.followUps().timeoutTick();
-        List<String> warnings = decision.followUps().warnings();
-        String kept = decision.image().state(PARTITION).equals(image.state(PARTITION)) ? warning : "";
         return new RegentTerm(
                 controller,
                 decision.image(),
                 open,
-                started.isPresent() ? started : timeoutTick,
-                warnings.isEmpty() ? kept : warnings.getLast());
+                started.isPresent() ? started : timeoutTick);
     }
 
     RegentTerm responded(BrokerQuery query, Event response) {
         List<BrokerQuery> open = new ArrayList<>(queries);
         open.remove(query);
-        return new RegentTerm(controller, image, open, timeoutTick, warning).step(response);
-    }
-
-    /** Whether the controller refuses an election that could lose records, and has named the right to compare logs. */
-    boolean refusesWithoutRights() {
-        return warning.contains("Grant this node DESCRIBE and READ");
+        return new RegentTerm(controller, image, open, timeoutTick).step(response);
     }
 
     RegentTerm timersFired() {
         return timeoutTick.isEmpty()
                 ? this
-                : new RegentTerm(controller, image, queries, OptionalLong.empty(), warning)
+                : new RegentTerm(controller, image, queries, OptionalLong.empty())
                         .step(new Event.ComparisonsTimedOut(timeoutTick.getAsLong()));
     }
 
@@ -128,10 +121,11 @@ record RegentTerm(
 
     /** Adds what a new term would not find in ZooKeeper. */
     void addTo(Fingerprint print, List<Node> nodes) {
-        print.add(timeoutTick.isPresent()).add(topicConfig().hashCode());
-        image.comparisons()
-                .of(PARTITION)
-                .ifPresent(running -> print.add(image.comparisons().ticks().hasExpired(running.sinceTick())));
+        print.add(topicConfig().hashCode());
+        image.comparisons().of(PARTITION).ifPresent(running -> {
+            print.add(timeoutTick.isPresent()).add(image.comparisons().ticks().hasExpired(running.sinceTick()));
+            running.probes().forEach(probe -> print.add(probe.brokerId()).add(probe.end().map(LogEnd::offset).orElse(-1L)));
+        });
         int queried = 0;
         for (BrokerQuery query : queries) {
             queried |= 1 << (2 * query.brokerId() + (query instanceof BrokerQuery.Settings ? 1 : 0));
@@ -140,7 +134,7 @@ record RegentTerm(
             print.add((queried >> (2 * node.id)) & 3);
             print.add(image.isLive(node.id))
                     .add(knowsRegistration(node))
-                    .add(image.isConfirmed(node.id))
+                    .add(image.isReplicaOnline(node.id, PARTITION))
                     .add(image.unreachable().contains(node.id))
                     .add(image.isSuspected(node.id));
         }

@@ -1,16 +1,17 @@
 package io.regent.controller.search;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Tries every history of a setup, breadth first, so that the first history to violate a property is a shortest one. A state that was
- * reached before with no more faults is not explored again. Used by one thread.
+ * Tries every history of a setup, those with fewer faults first, and explores each state once. Used by one thread.
  */
 final class Search {
 
@@ -21,115 +22,92 @@ final class Search {
      */
     record Bounds(int faults, int records, Set<Step.Kind> kinds) {}
 
-    /** A history that violates a property. */
-    record Violation(Setup setup, String what, List<Step> steps) {
-
-        /** The steps, each with what Regent's cluster and Kafka's look like afterwards. */
+    /** A state, and how it was first reached. */
+    private record History(Cluster cluster, Optional<Attempt> last) {
         @Override
         public String toString() {
-            StringBuilder text = new StringBuilder(what + "\nwith " + setup + "\n");
-            List<Trial> trials = List.of(Trial.first(setup));
-            for (Step step : steps) {
-                text.append("  ").append(step).append('\n');
-                try {
-                    trials = trials.stream()
-                            .flatMap(trial -> trial.checked().after(step).stream())
-                            .toList();
-                } catch (IllegalStateException e) {
-                    break;
-                }
-                trials.forEach(trial -> text.append("      Regent: " + trial.regent() + "\n"));
-                trials.getFirst().kafka().clusters().forEach(kafka -> text.append("      Kafka:  " + kafka + "\n"));
-            }
-            return text.toString();
+            return last.map(Attempt::toString).orElse(cluster.setup() + "\n") + "      " + cluster + "\n";
         }
     }
 
-    private static final List<Property> PROPERTIES = List.of(Property.values());
+    private record Attempt(History before, Step step) {
+        @Override
+        public String toString() {
+            return before + "  " + step + "\n";
+        }
+    }
 
     private final Setup setup;
     private final Bounds bounds;
-    private final List<Step> steps;
-
-    /** The fewest faults with which each state was reached, by its fingerprint. */
-    private final Map<Long, Integer> fewestFaults = new HashMap<>();
-
-    private final List<Violation> violations = new ArrayList<>();
+    private final Set<Long> reached = new HashSet<>();
+    private final Queue<History> open = new ArrayDeque<>();
+    private Optional<String> violation = Optional.empty();
 
     Search(Setup setup, Bounds bounds) {
         this.setup = setup;
         this.bounds = bounds;
-        this.steps = Stream.of(Step.Kind.values())
-                .filter(kind -> !kind.isFault() || bounds.kinds().contains(kind))
-                .flatMap(kind -> kind.concernsOneNode()
-                        ? Stream.iterate(1, id -> id <= setup.nodes().size(), id -> id + 1)
-                                .map(id -> new Step(kind, id))
+    }
+
+    /** Returns a history that violates a property with the fewest faults, if there is one. */
+    Optional<String> run() {
+        List<Step> faults = steps(bounds.kinds().stream().sorted().filter(Step.Kind::isFault));
+        List<Step> others = steps(Stream.of(Step.Kind.values()).filter(kind -> !kind.isFault()));
+        open.add(new History(Cluster.healthy(setup), Optional.empty()));
+        for (int count = 0; count <= bounds.faults(); count++) {
+            List<History> mayFailAgain = new ArrayList<>();
+            while (!open.isEmpty()) {
+                History history = open.remove();
+                explore(history, others);
+                if (count < bounds.faults()) {
+                    mayFailAgain.add(history);
+                }
+            }
+            mayFailAgain.forEach(history -> explore(history, faults));
+        }
+        return violation;
+    }
+
+    private List<Step> steps(Stream<Step.Kind> kinds) {
+        return kinds.flatMap(kind -> kind.concernsOneNode()
+                        ? IntStream.rangeClosed(1, setup.nodes().size()).mapToObj(id -> new Step(kind, id))
                         : Stream.of(new Step(kind, 0)))
                 .toList();
     }
 
-    /**
-     * Explores all states. A history ends at its first violation.
-     *
-     * @return the violations, the shortest first
-     */
-    List<Violation> run() {
-        List<Trial> level = List.of(Trial.first(setup));
-        while (!level.isEmpty()) {
-            List<Trial> next = new ArrayList<>();
-            for (Trial trial : level) {
-                for (Step step : steps) {
-                    boolean isWithinBounds =
-                            !step.kind().isFault() || trial.history().faults() < bounds.faults();
-                    if (isWithinBounds && trial.allows(step, bounds.records())) {
-                        explore(trial, step, next);
-                    }
-                }
+    private void explore(History history, List<Step> steps) {
+        for (Step step : steps) {
+            if (violation.isEmpty() && step.isPossibleIn(history.cluster(), bounds.records())) {
+                explore(new Attempt(history, step));
             }
-            level = next;
         }
-        return violations;
     }
 
-    private void explore(Trial trial, Step step, List<Trial> next) {
+    private void explore(Attempt attempt) {
         try {
-            for (Trial after : trial.after(step)) {
-                long fingerprint = after.fingerprint();
-                if (!isNew(fingerprint, after)) {
-                    continue;
-                }
-                Optional<Property> violated = PROPERTIES.stream()
-                        .filter(property -> property.isViolated(after))
-                        .findFirst();
-                if (violated.isPresent()) {
-                    violations.add(new Violation(
-                            setup, violated.get().violation(), after.history().steps()));
-                } else {
-                    Trial checked = after.checked();
-                    if (!checked.regent().isHealthy()
-                            || checked.fingerprint() == fingerprint
-                            || isNew(checked.fingerprint(), checked)) {
-                        next.add(checked);
-                    }
+            for (Cluster next : attempt.before().cluster().after(attempt.step())) {
+                if (reached.add(next.fingerprint(next.recordCount() < bounds.records()))) {
+                    requireLeader(next);
+                    open.add(new History(next, Optional.of(attempt)));
                 }
             }
         } catch (IllegalStateException e) {
-            violations.add(new Violation(
-                    setup, e.getMessage(), trial.history().then(step).steps()));
+            violation = Optional.of(attempt + e.getMessage() + "\n");
         }
     }
 
-    private boolean isNew(long fingerprint, Trial trial) {
-        int faults = trial.history().faults();
-        boolean isNew = faults < fewestFaults.getOrDefault(fingerprint, Integer.MAX_VALUE);
-        if (isNew) {
-            fewestFaults.put(fingerprint, faults);
+    private void requireLeader(Cluster cluster) {
+        if (cluster.leader().isEmpty()
+                && cluster.state().isr().stream().mapToObj(cluster::node).allMatch(node -> node.runs() && !node.hasFailedDirectory)
+                && cluster.nodes().stream().anyMatch(node -> node.runs() && setup.mayBeController(node.id))
+                && cluster.nodes().stream().noneMatch(node -> node.isCut)) {
+            for (Cluster later : cluster.after(new Step(Step.Kind.WAIT, 0))) {
+                Property.GETS_A_LEADER.require(later.leader().isPresent(), later);
+            }
         }
-        return isNew;
     }
 
     /** How many different states it has reached. */
     int states() {
-        return fewestFaults.size();
+        return reached.size();
     }
 }

@@ -36,26 +36,26 @@ class SearchTest {
     private static final int THREADS = 2;
 
     @Test
-    void noHistoryOfTwoReplicasIsWorseThanKafkas() throws Exception {
+    void noHistoryOfTwoReplicasBreaksAPromise() throws Exception {
         assertFindsNothing(setup -> setup.replicaCount() == 2 && !setup.unclean());
     }
 
     @Tag("thorough")
     @Test
-    void noHistoryOfThreeReplicasOrUncleanElectionsIsWorseThanKafkas() throws Exception {
+    void noHistoryOfThreeReplicasOrUncleanElectionsBreaksAPromise() throws Exception {
         assertFindsNothing(setup -> setup.nodes().size() < 4 && (setup.replicaCount() == 3 || setup.unclean()));
     }
 
     @Tag("long")
     @Test
-    void noHistoryOfFourNodesIsWorseThanKafkas() throws Exception {
+    void noHistoryOfFourNodesBreaksAPromise() throws Exception {
         assertFindsNothing(setup -> setup.nodes().size() == 4);
     }
 
     /** Two logs can diverge only if each has a record of its own. */
     @Tag("thorough")
     @Test
-    void noHistoryOfDivergingLogsIsWorseThanKafkas() throws Exception {
+    void noHistoryOfDivergingLogsBreaksAPromise() throws Exception {
         Setup regent = new Setup(List.of(REGENT, REGENT, REGENT), 2, 1, false, Setup.Variant.USUAL);
         Set<Step.Kind> kinds = EnumSet.of(Step.Kind.KILL, Step.Kind.ELECT_PREFERRED);
         assertFindsNothing(regent::equals, new Search.Bounds(4, 3, kinds));
@@ -63,7 +63,7 @@ class SearchTest {
 
     @Tag("thorough")
     @Test
-    void noHistoryOfMaintenanceInAMixedClusterIsWorseThanKafkas() throws Exception {
+    void noHistoryOfMaintenanceInAMixedClusterBreaksAPromise() throws Exception {
         Setup mixed = new Setup(List.of(KAFKA_3_9, REGENT, REGENT), 2, 2, false, Setup.Variant.USUAL);
         Set<Step.Kind> kinds = EnumSet.of(Step.Kind.STOP, Step.Kind.MOVE_CONTROLLER, Step.Kind.CHANGE_MIN_ISR);
         assertFindsNothing(mixed::equals, new Search.Bounds(5, 2, kinds));
@@ -80,25 +80,23 @@ class SearchTest {
 
     private static void assertFindsNothing(Predicate<Setup> group, Search.Bounds bounds)
             throws InterruptedException, ExecutionException {
-        List<Search.Violation> shortest = new ArrayList<>();
+        List<String> shortest = new ArrayList<>();
         try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
-            List<Callable<Optional<Search.Violation>>> searches = chosen().filter(group)
-                    .<Callable<Optional<Search.Violation>>>map(setup -> () -> shortestViolation(setup, bounds))
+            List<Callable<Optional<String>>> searches = chosen().filter(group)
+                    .<Callable<Optional<String>>>map(setup -> () -> shortestViolation(setup, bounds))
                     .toList();
-            for (Future<Optional<Search.Violation>> result : threads.invokeAll(searches)) {
+            for (Future<Optional<String>> result : threads.invokeAll(searches)) {
                 result.get().ifPresent(shortest::add);
             }
         }
         assertThat(shortest).as("the shortest violation of each setup").isEmpty();
     }
 
-    private static Optional<Search.Violation> shortestViolation(Setup setup, Search.Bounds bounds) {
+    private static Optional<String> shortestViolation(Setup setup, Search.Bounds bounds) {
         Search search = new Search(setup, bounds);
-        List<Search.Violation> violations = search.run();
-        System.out.printf(
-                "%d faults, %s: %d states, %d violations%n",
-                bounds.faults(), setup, search.states(), violations.size());
-        return violations.stream().findFirst();
+        Optional<String> violation = search.run();
+        System.out.printf("%d faults, %s: %d states%n", bounds.faults(), setup, search.states());
+        return violation;
     }
 
     private static Set<Step.Kind> kinds() {

@@ -1,7 +1,6 @@
 package io.regent.controller.search;
 
 import io.regent.metadata.Replicas;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -22,11 +21,6 @@ record Setup(List<BrokerRules> nodes, int replicaCount, int minIsr, boolean uncl
         USUAL(""),
         NO_WITNESSES(", too few witnesses for a verdict of silence"),
         BROKER_ROLE_ONLY(", node 1 cannot be the controller"),
-        /**
-         * When both brokers fail, Kafka has no controller that could shrink the ISR, which saves records. It also lets either broker lead
-         * alone afterwards, unlike any controller that has lived, so service and unclean elections are compared in {@link #USUAL} only.
-         */
-        KAFKA_PAIR(", node 3 is no broker when Kafka runs alone"),
         NO_RIGHTS(", the controller may not describe topics or settings");
 
         private final String text;
@@ -40,32 +34,30 @@ record Setup(List<BrokerRules> nodes, int replicaCount, int minIsr, boolean uncl
         return replicaCount == 2 ? TWO_REPLICAS : THREE_REPLICAS;
     }
 
+    /** The replicas as bits by id. */
+    int replicaBits() {
+        return ((1 << replicaCount) - 1) << 1;
+    }
+
     BrokerRules rulesOf(int id) {
         return nodes.get(id - 1);
     }
 
-    boolean hasRegent() {
-        return nodes.contains(BrokerRules.REGENT);
+    boolean hasWitnesses() {
+        return variant != Variant.NO_WITNESSES;
+    }
+
+    boolean hasRights() {
+        return variant != Variant.NO_RIGHTS;
     }
 
     boolean mayBeController(int id) {
-        return switch (variant) {
-            case BROKER_ROLE_ONLY -> id != 1;
-            case KAFKA_PAIR -> id <= replicaCount || hasRegent();
-            default -> true;
-        };
+        return variant != Variant.BROKER_ROLE_ONLY || id != 1;
     }
 
     /** A Regent node without a replica beside Kafka's brokers has only the role of a controller. */
     boolean isControllerOnly(int id) {
         return id > replicaCount && !rulesOf(id).isKafka() && rulesOf(1).isKafka();
-    }
-
-    /** The yardstick: the same cluster with Kafka 3.9 in the place of each Regent node. */
-    Setup withoutRegent() {
-        List<BrokerRules> kafka = new ArrayList<>(nodes);
-        kafka.replaceAll(rules -> rules.isKafka() ? rules : BrokerRules.KAFKA_3_9);
-        return new Setup(kafka, replicaCount, minIsr, unclean, variant);
     }
 
     @Override

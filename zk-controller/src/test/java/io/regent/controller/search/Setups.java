@@ -25,9 +25,7 @@ final class Setups {
         add(all, 2, Variant.USUAL, KAFKA_3_9, KAFKA_3_9, REGENT);
         add(all, 2, Variant.USUAL, KAFKA_3_0, KAFKA_3_0, REGENT);
         add(all, 2, Variant.USUAL, KAFKA_2_4, KAFKA_2_4, REGENT);
-        for (int minIsr = 1; minIsr <= 2; minIsr++) {
-            all.add(new Setup(List.of(KAFKA_2_4, KAFKA_2_4, REGENT), 2, minIsr, false, Variant.KAFKA_PAIR));
-        }
+        add(all, 2, Variant.NO_WITNESSES, KAFKA_3_9, KAFKA_3_9, REGENT);
         return all;
     }
 

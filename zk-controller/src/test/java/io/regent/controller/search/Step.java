@@ -6,12 +6,13 @@ package io.regent.controller.search;
  *
  * @param node the node that it happens to, or 0
  */
-record Step(Kind kind, int node) implements SharedCluster.Action {
+record Step(Kind kind, int node) {
 
     enum Kind {
-        WRITE(false, "write a record, with acks=all if the leader accepts that and else with acks=1"),
+        WRITE(false, "write a record to broker %d"),
         FETCH(false, "let broker %d catch up"),
         START(false, "start node %d, and wait until it has registered"),
+        REPORT(false, "wait for the verdict of silence on node %d"),
         RESUME(false, "resume node %d (SIGCONT)"),
         RECONNECT(false, "let the other nodes reach node %d again"),
         KILL(true, "kill node %d (SIGKILL)"),
@@ -20,6 +21,8 @@ record Step(Kind kind, int node) implements SharedCluster.Action {
         CUT(true, "cut node %d off from the other nodes, but not from clients and ZooKeeper"),
         LOSE_TAIL(true, "remove the last record from the log of broker %d"),
         EMPTY_DISK(true, "empty the disk of broker %d"),
+        FAIL_DIRECTORY(true, "let the partition's log directory on broker %d fail until it restarts"),
+        DELETE_RECORDS(true, "delete the records below the high watermark"),
         END_SESSION(true, "wait until the session of node %d has ended"),
         WAIT(true, "wait longer than any timer"),
         MOVE_CONTROLLER(true, "make node %d the controller"),
@@ -47,9 +50,35 @@ record Step(Kind kind, int node) implements SharedCluster.Action {
         }
     }
 
-    @Override
-    public void accept(Cluster cluster, Choices choices) {
-        cluster.apply(this, choices);
+    /** Whether the step can happen now, and makes a difference. */
+    boolean isPossibleIn(Cluster cluster, int maxRecords) {
+        Setup setup = cluster.setup();
+        Node target = cluster.node(Math.max(1, node));
+        boolean isReplica = node <= setup.replicaCount();
+        return switch (kind) {
+            case WRITE -> cluster.recordCount() < maxRecords && target.leads();
+            case FETCH -> cluster.follows(target) && !cluster.hasCaughtUp(target);
+            case START -> target.isDown();
+            case REPORT -> setup.hasWitnesses() && target.status == Node.Status.PAUSED && target.hasSession() && !target.isPauseReported;
+            case RESUME -> target.status == Node.Status.PAUSED;
+            case RECONNECT -> target.isCut && target.runs();
+            case KILL -> !target.isDown();
+            case STOP, PAUSE -> target.runs();
+            case CUT -> isReplica && (target.runs() || !target.hasSession()) && !target.isCut && cluster.controller().owner() != node;
+            case LOSE_TAIL -> target.status == Node.Status.KILLED && !target.log.isEmpty();
+            case EMPTY_DISK -> target.isDown() && target.log.end() > 0;
+            case FAIL_DIRECTORY -> isReplica && target.runs() && !target.hasFailedDirectory;
+            case DELETE_RECORDS -> cluster.leader().isPresent();
+            case END_SESSION -> target.silentSince > 0;
+            case WAIT -> true;
+            case MOVE_CONTROLLER -> target.runs() && !target.isCut && setup.mayBeController(node);
+            case ELECT_PREFERRED -> cluster.state().leader() != 1 && cluster.state().isr().contains(1);
+            case CHANGE_MIN_ISR -> setup.hasRights();
+            case CUT_POWER -> !cluster.nodes().stream().allMatch(Node::isDown);
+            case STOP_ALL, STALL_ZOOKEEPER ->
+                cluster.nodes().stream().anyMatch(Node::runs)
+                        && cluster.nodes().stream().allMatch(each -> each.runs() || each.isDown());
+        };
     }
 
     @Override

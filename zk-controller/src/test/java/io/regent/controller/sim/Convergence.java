@@ -2,10 +2,8 @@ package io.regent.controller.sim;
 
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
-import io.regent.metadata.LeaderClaims;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
@@ -164,11 +162,6 @@ final class Convergence {
         return canLead(id, partition) || (node.isRegistered() && node.ignoresControllers());
     }
 
-    /** A broker that refuses all controllers never learns that it is elected. */
-    private boolean wouldServe(int id, PartitionId partition) {
-        return canLead(id, partition) && !world.nodes().get(id).ignoresControllers();
-    }
-
     private boolean isGoing(String topic) {
         return znodes.get(DeleteTopicsZnode.path(topic)).isPresent();
     }
@@ -176,26 +169,13 @@ final class Convergence {
     /** An in-sync replica that can lead must have replaced a leader that cannot. */
     private void isLedIfPossible(PartitionId partition, PartitionState state) {
         if (state != null && !isGoing(partition.topic())) {
-            boolean someCan = state.isr().without(awaitingOthers(partition, state)).stream()
-                    .anyMatch(id -> canLead(id, partition));
+            boolean someCan = state.isr().stream().anyMatch(id -> canLead(id, partition));
             expect(
                     !someCan || (state.hasLeader() && seemsToLead(state.leader(), partition)),
                     "{} has a leader that cannot lead, and others could: {}",
                     partition,
                     state);
         }
-    }
-
-    /**
-     * The members of the ISR that have crashed, if none of the ISR that Apache Kafka would have can serve: the partition is not served
-     * there either. The exhaustive search checks that the controller is right about that ISR.
-     */
-    private Replicas awaitingOthers(PartitionId partition, PartitionState state) {
-        return world.activeController()
-                .map(active -> active.loop().status().image().claims(partition))
-                .filter(claims -> claims.kafkaIsr(state).stream().noneMatch(id -> wouldServe(id, partition)))
-                .map(LeaderClaims::doubtful)
-                .orElse(Replicas.NONE);
     }
 
     private void leadsInTime(SimNode node) {

@@ -1,6 +1,5 @@
 package io.regent.controller.sim;
 
-import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,9 +65,6 @@ final class FinalRecovery {
         int termsBefore = world.safetyChecks().terms();
         for (long waitedMs = 0; waitedMs < HEALING_MS; waitedMs += LOOK_MS) {
             help.run();
-            if (waitedMs == HEALING_MS / 2) {
-                world.activeController().filter(this::waitsForDeniedLogs).ifPresent(SimNode::kill);
-            }
             world.nodes().values().forEach(FinalRecovery::goOn);
             world.pass(LOOK_MS);
             if (world.safetyChecks().terms() - termsBefore > MAX_TERMS) {
@@ -88,16 +84,6 @@ final class FinalRecovery {
         }
         return "not recovered after " + HEALING_MS + " ms: "
                 + (unfinished.isEmpty() ? "no term lasts" : String.join("; ", unfinished));
-    }
-
-    /** Such a controller's log tells the operator to restart it once the right is granted. */
-    private boolean waitsForDeniedLogs(SimNode controller) {
-        return world.safetyChecks().states().keySet().stream()
-                .flatMap(partition -> controller.loop().status().image().edit().comparison(partition).stream())
-                .flatMap(comparison -> comparison.probes().stream())
-                .flatMap(probe -> probe.end().stream())
-                .anyMatch(end ->
-                        end.equals(LogEnd.DENIED) || end.equals(new LogEnd(LogEnd.EPOCH_NOT_REPORTED, end.offset())));
     }
 
     /** Starts, resumes or reconnects the node. */

@@ -51,10 +51,7 @@ final class SimController {
         this.node = node;
         this.process = node.process();
         this.session = node.session();
-        this.peers = new SimPeers(
-                other -> world.network().reaches(node, other)
-                        && (!world.reportsSilence() || world.nodes().get(other).responds()),
-                world.reportsSilence());
+        this.peers = new SimPeers(world, node);
         this.preferred = new BrokerRegistrar(session, RegentNodeZnodes.PREFERRED, epoch -> {});
         this.store = new ZkStore(session, node.id(), registrar::isRegistered, world::nextTopicId);
         this.channels = new BrokerChannels(

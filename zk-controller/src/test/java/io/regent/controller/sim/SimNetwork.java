@@ -23,6 +23,8 @@ final class SimNetwork {
     /** A kernel repeats what was sent on a connection that was closed without a reset, as Kafka's brokers close theirs. */
     private static final int LATEST_MS = 12_000;
 
+    private static final int LATEST_HEARTBEAT_MS = 1_000;
+
     private static final int LOST_ONE_IN = 12;
 
     private final SimClock clock;
@@ -113,6 +115,16 @@ final class SimNetwork {
                 each.link().breakOff(requestsArrive);
             }
         }
+    }
+
+    /** Sends a heartbeat, whose answer may be late or lost. */
+    void heartbeat(SimNode from, int to, Runnable onAnswer) {
+        clock.after(clock.delayMs(), () -> {
+            if (reaches(from, to) && nodes.get(to).responds() && !(lossy && clock.oneIn(LOST_ONE_IN))) {
+                boolean isLate = lossy && clock.oneIn(LOST_ONE_IN);
+                clock.after(isLate ? clock.chance(LATEST_HEARTBEAT_MS) : clock.delayMs(), onAnswer);
+            }
+        });
     }
 
     /**

@@ -51,9 +51,9 @@ public final class RegentConfigs {
 
     public static final String LEADER_RECOVERY_TIMEOUT_MS_CONFIG = "regent.leader.recovery.timeout.ms";
     private static final String LEADER_RECOVERY_TIMEOUT_MS_DOC =
-            "How long a leaderless partition waits for its offline replicas when no live replica is known to have"
-                    + " all records, in milliseconds. After that, a member of the ISR that is back becomes the leader, or a"
-                    + " replica whose log contains its log.";
+            "How long a partition without a leader waits for a second replica if its only live replica has crashed, in"
+                    + " milliseconds. After that, the crashed broker leads. A comparison of logs waits equally long for a"
+                    + " response.";
 
     /** Shorter timeouts would be exceeded by ordinary pauses of a garbage collector or a busy machine. */
     static final long MIN_TIMEOUT_MS = 500;

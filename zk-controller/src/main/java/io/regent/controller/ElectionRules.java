@@ -72,7 +72,7 @@ public final class ElectionRules {
             elect(next.leader(), next.isr(), state.recovery(), reasonFor(next));
         }
         if (!image.isLive(next.leader()) && image.isSuspected(next.leader())) {
-            warnOfWait("waits for its suspected leader, broker " + next.leader());
+            warnOfWait(" waits for its suspected leader, broker " + next.leader());
         }
     }
 
@@ -163,7 +163,7 @@ public final class ElectionRules {
         Replicas candidates = mayBeUnclean ? members.union(live) : members;
         if (candidates.isEmpty()) {
             builder.endComparison(partition);
-            warnOfWait("has no leader until one of the brokers " + state.isr() + " is back");
+            warnOfWait(" has no leader until one of the brokers " + state.isr() + " is back");
             return;
         }
         int kafkasChoice = contest.isRequested() ? contest.firstResponsive(candidates) : candidates.get(0);
@@ -216,7 +216,7 @@ public final class ElectionRules {
     private void warnOfWait(String wait) {
         Replicas live = replicas.filter(this::isEligible);
         if (!live.isEmpty()) {
-            builder.warnOfPartition("Partition " + partition + " " + wait + ", because the brokers " + live
+            builder.warnOfPartition("Partition " + partition + wait + ", because the brokers " + live
                     + " may lack records or cannot be reached. An unclean election (regent replicas elect --unclean)"
                     + " ends the wait, and may lose records.");
         }

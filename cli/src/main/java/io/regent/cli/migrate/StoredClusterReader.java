@@ -19,6 +19,7 @@ import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.DelegationTokenZnode;
 import io.regent.metadata.znode.FeatureZnode;
+import io.regent.metadata.znode.ObsoleteClaimsZnode;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.TopicZnode;
@@ -111,10 +112,25 @@ final class StoredClusterReader implements AutoCloseable {
                 .ifPresent(znode -> report.add(Problem.KRAFT_MIGRATION, MIGRATION + " exists"));
         children(CONSUMERS)
                 .forEach(group -> report.add(Problem.NOT_MIGRATED, "the offsets in " + CONSUMERS + "/" + group));
+        if (cluster.image().knownBrokers().isKept()) {
+            reportDoubtfulMembers();
+        }
         if (cluster.registered().isEmpty() && zxid() != zxid) {
             report.add(Problem.CLUSTER_CHANGING, session.settings().connect());
         }
         return cluster;
+    }
+
+    /** A cluster that last ran Regent 0.9 or older may keep a crashed broker in an ISR, which Kafka 4 would trust. */
+    private void reportDoubtfulMembers() {
+        String parent = ObsoleteClaimsZnode.PARENT;
+        decoded(
+                        parent,
+                        children(parent),
+                        (name, znode) ->
+                                Optional.ofNullable(znode.data()).filter(ObsoleteClaimsZnode::hasDoubtfulMember))
+                .keySet()
+                .forEach(name -> report.add(Problem.REPLICA_DOUBTFUL, "those in " + parent + "/" + name));
     }
 
     private long zxid() {

@@ -23,7 +23,7 @@ import io.regent.metadata.znode.DelegationTokenZnode;
 import io.regent.metadata.znode.FeatureZnode;
 import io.regent.metadata.znode.GroupConfigZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
-import io.regent.metadata.znode.LeaderClaimsZnode;
+import io.regent.metadata.znode.ObsoleteClaimsZnode;
 import io.regent.metadata.znode.PlanZnodes;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.testing.TestPorts;
@@ -286,7 +286,7 @@ class MigrateTest {
     void exportRefusesAReplicaThatMayHaveLostRecords() throws Exception {
         cluster.znode(KnownBrokersZnode.PATH, KnownBrokersZnode.encode(new KnownBrokers(3, new TreeMap<>())));
         cluster.znode(
-                LeaderClaimsZnode.PARENT + "/orders@0",
+                ObsoleteClaimsZnode.PARENT + "/orders@0",
                 "{'version':2,'partitions':[{'partition':1,'partition_epoch':0,'controller_epoch':3,'doubtful':[2]}]}");
         cluster.refuses(EXPORT, "replica-doubtful");
     }

@@ -10,6 +10,7 @@ import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
+import io.regent.metadata.znode.ObsoleteClaimsZnode;
 import io.regent.metadata.znode.PlanProgressZnode;
 import io.regent.metadata.znode.TermCountZnode;
 import io.regent.metadata.znode.ThrottlesZnode;
@@ -43,9 +44,6 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
 
     private static final List<String> OPERATIONS =
             List.of(PlanProgressZnode.PATH, FormerOrdersZnode.PATH, ThrottlesZnode.PATH);
-
-    /** Where Regent 0.9 and older store which replicas may lead besides the ISR. */
-    private static final String CLAIMS = "/regent/eligible";
 
     /** Creates the znodes that the term writes to, if they are missing. */
     CompletableFuture<StoredHistory> load(Term term) {
@@ -147,10 +145,11 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
      * partition, so the claims must be gone before the term writes anything.
      */
     private CompletableFuture<?> deleteClaims(Term term) {
-        return handle.children(CLAIMS)
+        return handle.children(ObsoleteClaimsZnode.PARENT)
                 .thenCompose(names -> Calls.pipeline(
-                        Calls.batches(
-                                names.stream().map(name -> CLAIMS + "/" + name).toList()),
+                        Calls.batches(names.stream()
+                                .map(name -> ObsoleteClaimsZnode.PARENT + "/" + name)
+                                .toList()),
                         maxInFlight,
                         paths -> delete(term, paths)))
                 .exceptionally(thrown -> {
@@ -160,7 +159,7 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
                     }
                     LOG.warn(
                             "Cannot delete the children of {}: {}. Delete them before Regent 0.9 or older is the controller again.",
-                            CLAIMS,
+                            ObsoleteClaimsZnode.PARENT,
                             failure.getMessage());
                     return List.of();
                 });

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.controller.GivenBrokers;
+import io.regent.controller.port.PeerWatch.Answered;
 import io.regent.controller.port.PeerWatch.ConnectionState;
 import io.regent.controller.port.PeerWatch.Dead;
 import io.regent.controller.port.PeerWatch.Report;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -280,6 +282,34 @@ class HeartbeatTest {
 
         watch.executeOnNetworkThread(() -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(TIMEOUT_MS)));
         assertThat(reports.poll(2 * TIMEOUT_MS, TimeUnit.MILLISECONDS)).isNull();
+    }
+
+    @Test
+    void onlyAHeartbeatSentAfterARollCallAnswersIt() throws Exception {
+        watch("PLAINTEXT", 2L * PATIENCE_MS);
+        Socket watched = acceptHeartbeat();
+        watch.callRoll(1);
+        CompletableFuture.runAsync(() -> {}, watch::executeOnNetworkThread).get(PATIENCE_MS, TimeUnit.MILLISECONDS);
+
+        respond(watched);
+        readHeartbeat(watched);
+        assertThat(reports).isEmpty();
+        respond(watched);
+
+        assertThat(next()).isEqualTo(new Answered(2, 77, 1));
+    }
+
+    @Test
+    void aRollCallNeedsNoRegularHeartbeatsAndReachesLaterRegistrations() throws Exception {
+        watch("PLAINTEXT", 0);
+        watch.callRoll(1);
+        respond(acceptHeartbeat());
+        assertThat(next()).isEqualTo(new Answered(2, 77, 1));
+
+        watch.watch(List.of(peer("PLAINTEXT").withEpoch(99)));
+        respond(acceptHeartbeat());
+
+        assertThat(next()).isEqualTo(new Answered(2, 99, 1));
     }
 
     @Test

@@ -9,11 +9,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** A watch that reports only what the test makes it report. */
+/** A watch that answers roll calls, and otherwise reports only what the test makes it report. */
 final class FakePeers implements PeerWatch {
 
     final Map<Integer, ConnectionState> connectionStates = new HashMap<>();
     List<Integer> watched = List.of();
+    boolean answersAtOnce = true;
+    long rollCall;
+    private List<BrokerRegistration> registrations = List.of();
     private Consumer<Report> listener;
 
     @Override
@@ -45,6 +48,20 @@ final class FakePeers implements PeerWatch {
     @Override
     public void watch(Collection<BrokerRegistration> peers) {
         watched = peers.stream().map(BrokerRegistration::id).toList();
+        registrations = List.copyOf(peers);
+        callRoll(rollCall);
+    }
+
+    @Override
+    public void callRoll(long number) {
+        rollCall = number;
+        if (answersAtOnce && number > 0) {
+            registrations.forEach(peer -> answer(peer.id(), peer.epoch(), number));
+        }
+    }
+
+    void answer(int brokerId, long brokerEpoch, long number) {
+        listener.accept(new Answered(brokerId, brokerEpoch, number));
     }
 
     /** Connected, unless the test has set another state. */

@@ -31,6 +31,7 @@ import org.apache.kafka.common.record.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** A broker with one partition of each topic, which responds at once to ListOffsets and Fetch by the rules of Apache Kafka's. */
 final class FakeReplicas implements BrokerConnection {
@@ -85,7 +86,9 @@ final class FakeReplicas implements BrokerConnection {
             if (notDescribable.contains(topic.name())) {
                 result.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
             } else if (logs.containsKey(topic.name())) {
-                result.setOffset(logs.get(topic.name()).end());
+                Log log = logs.get(topic.name());
+                boolean isEarliest = topic.partitions().getFirst().timestamp() == ListOffsetsRequest.EARLIEST_TIMESTAMP;
+                result.setOffset(isEarliest ? log.start() : log.end());
             } else {
                 result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
             }

@@ -55,7 +55,8 @@ class LogEndReaderTest {
     }
 
     private static LogEnd endBelow(FakeReplicas broker, long limit) {
-        return ask(broker, List.of(ORDERS), limit).computeIfPresent(ORDERS, (topic, end) -> end.withoutChecksum());
+        return ask(broker, List.of(ORDERS), limit)
+                .computeIfPresent(ORDERS, (topic, end) -> new LogEnd(end.epoch(), end.offset()));
     }
 
     @ParameterizedTest
@@ -113,9 +114,9 @@ class LogEndReaderTest {
                         "hidden",
                         LogEnd.DENIED,
                         ORDERS,
-                        new LogEnd(2, 1),
+                        new LogEnd(2, 1).startingAt(0),
                         "unreadable",
-                        new LogEnd(LogEnd.EPOCH_NOT_REPORTED, 2)));
+                        new LogEnd(LogEnd.EPOCH_NOT_REPORTED, 2).startingAt(0)));
     }
 
     @ParameterizedTest
@@ -143,12 +144,23 @@ class LogEndReaderTest {
         Map<String, LogEnd> expected = new HashMap<>();
         for (int i = 0; i < 3 * LastBatchReader.MAX_PARTITIONS; i++) {
             broker.logs.put("topic-" + i, new Log(0, 1, List.of(new Batch(0, i, i % 20 == 0 ? large : usual))));
-            expected.put("topic-" + i, new LogEnd(i, 1));
+            expected.put("topic-" + i, new LogEnd(i, 1).startingAt(0));
         }
 
         assertThat(ask(broker, expected.keySet(), NO_LIMIT)).isEqualTo(expected);
         assertThat(broker.fetchedBytes)
                 .hasSizeLessThan(15)
                 .allMatch(bytes -> bytes <= LastBatchReader.MAX_PARTITIONS * LastBatchReader.MAX_PARTITION_BYTES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {KAFKA_24, KAFKA_27})
+    void reportsWhereALogStartsEvenIfItIsEmpty(int release) {
+        for (Log log : List.of(log(10, 3, 5), log(10))) {
+            assertThat(ask(broker(release, log), List.of(ORDERS), NO_LIMIT)
+                            .get(ORDERS)
+                            .startOffset())
+                    .hasValue(10);
+        }
     }
 }

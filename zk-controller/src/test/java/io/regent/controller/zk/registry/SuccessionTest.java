@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A process registers under an id that another one has held. All of them advertise the same address. */
 class SuccessionTest {
 
-    private static final BrokerRegistration BROKER = GivenBrokers.broker(1, -1);
+    private static final BrokerRegistration BROKER =
+            GivenBrokers.broker(1, -1).withMark(new RegistrationMark(RegistrationMark.UNCLEAN));
     private static final String PATH = BrokerZnode.path(1);
     private static final GivenProcess HERE = GivenProcess.on("here");
     private static final GivenProcess ELSEWHERE = GivenProcess.on("elsewhere");
@@ -248,6 +249,54 @@ class SuccessionTest {
         setState(2, "[2]");
 
         assertThat(restarted.epoch()).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCrashedBrokerWaitsDuringItsOldSessionWhileItSharesAnIsr(boolean isRegistrationRemoved) throws Exception {
+        zk.createTopic("orders", "[2,1]", 2, "[2,1]");
+        leaveRegistration();
+        if (isRegistrationRemoved) {
+            zk.delete(PATH);
+        }
+
+        Node restarted = startBroker(HERE, SHORT_MS);
+        restarted.assertWaits();
+        setState(2, "[2]");
+
+        assertThat(restarted.epoch()).isPositive();
+    }
+
+    @Test
+    void aCrashedBrokerWaitsNeitherAsTheLastMemberNorForAPartitionWithoutALeader() throws Exception {
+        zk.createTopic("alone", "[1,2]", 1, "[1]");
+        zk.createTopic("offline", "[1,2]", -1, "[1,2]");
+        leaveRegistration();
+
+        assertThat(startBroker(HERE, FOREVER_MS).epoch()).isPositive();
+    }
+
+    @Test
+    void afterItsOwnSessionACrashedMemberWaitsUntilNoOtherBrokerHasASession() throws Exception {
+        zk.createTopic("orders", "[2,1]", 2, "[2,1]");
+        String othersMark = RegistrationMarkZnode.sequencePath(2) + "0";
+        zk.createEphemeral(othersMark, "");
+
+        Node restarted = startBroker(HERE, FOREVER_MS);
+        restarted.assertWaits();
+        zk.delete(othersMark);
+
+        assertThat(restarted.epoch()).isPositive();
+    }
+
+    @Test
+    void aMemberThatHasStoppedCleanlyDoesNotWait() throws Exception {
+        zk.createTopic("orders", "[2,1]", 2, "[2,1]");
+        leaveRegistration();
+
+        assertThat(start(BrokerZnode.PARENT, BROKER.withMark(new RegistrationMark(7)), HERE, FOREVER_MS)
+                        .epoch())
+                .isPositive();
     }
 
     @Test

@@ -11,11 +11,9 @@ import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.MinIsrOverrides;
-import io.regent.metadata.PartitionGroup;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
-import io.regent.metadata.znode.LeaderClaimsZnode;
 import io.regent.metadata.znode.RegistrationMarkZnode;
 import io.regent.metadata.znode.TermCountZnode;
 import io.regent.zk.client.ZkEnvironment;
@@ -488,18 +486,13 @@ abstract class CoordinationStoreContract {
 
     @Test
     void aTermBeginsThoughItsHistoryIsGarbage() {
-        PartitionGroup group = new PartitionGroup("orders", 0);
         make("/regent", "");
         make(KnownBrokersZnode.PATH, "garbage");
-        make(LeaderClaimsZnode.PARENT, "");
-        make(LeaderClaimsZnode.path(group), "garbage");
-        make(LeaderClaimsZnode.PARENT + "/stranger", "garbage");
 
         StoredHistory history = new Node(1).load().history();
 
         assertThat(history.isWritable()).isTrue();
         assertThat(history.knownBrokers().isKept()).isFalse();
-        assertThat(history.claims()).isEqualTo(Map.of(group, LeaderClaimsZnode.Content.EMPTY));
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -204,5 +205,29 @@ class ZkStoreLoadTest {
                     .isEqualTo(partition);
         }
         assertThat(image.partitionCount()).isEqualTo(partitions + 3);
+    }
+
+    private void storeClaim() throws Exception {
+        zk.create("/regent", "");
+        zk.create("/regent/eligible", "");
+        zk.create("/regent/eligible/orders@0", "{}");
+    }
+
+    @Test
+    void claimsOfEarlierReleasesAreGoneBeforeATermDecides() throws Exception {
+        storeClaim();
+
+        load();
+
+        assertThat(zk.admin.getChildren("/regent/eligible", false)).isEmpty();
+    }
+
+    @Test
+    void aTermBeginsAlthoughItMayNotDeleteClaims() throws Exception {
+        storeClaim();
+        zk.admin.setACL("/regent/eligible", ZooDefs.Ids.READ_ACL_UNSAFE, -1);
+
+        assertThat(load().image().topicNames()).contains("orders");
+        assertThat(zk.exists("/regent/eligible/orders@0")).isTrue();
     }
 }

@@ -1,0 +1,117 @@
+package io.regent.controller.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.controller.event.Event;
+import io.regent.controller.port.StoreEvent;
+import io.regent.metadata.RollCall;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the core learns about the brokers that are still alive after a verdict, and when. */
+class RollCallTest extends PeerFixture {
+
+    RollCallTest() {
+        super(1, 2, 3, 4);
+    }
+
+    @BeforeEach
+    void answerByHand() {
+        peers.answersAtOnce = false;
+    }
+
+    private void die(int brokerId) {
+        peers.die(brokerId, epochOf(brokerId));
+        run();
+    }
+
+    private void answer(int brokerId) {
+        peers.answer(brokerId, epochOf(brokerId), peers.rollCall);
+        run();
+    }
+
+    @Test
+    void aVerdictIsDecidedOnceWhenAllLiveBrokersHaveAnswered() {
+        becomeActive();
+        core.steps.clear();
+
+        die(4);
+        answer(2);
+        assertThat(core.steps).isEmpty();
+        answer(3);
+
+        assertThat(core.steps)
+                .filteredOn(Event.BrokersObserved.class::isInstance)
+                .hasSize(1);
+        assertThat(lastObserved().rollCall()).isEqualTo(new RollCall(Set.of(4), Set.of(1, 2, 3)));
+    }
+
+    @Test
+    void aMissingAnswerDelaysTheDecisionOnlyBrieflyAndCountsWhenItArrives() {
+        becomeActive();
+        die(4);
+        answer(2);
+
+        pass(RollCalls.MAX_WAIT_MS);
+        assertThat(lastObserved().rollCall().answered()).containsOnly(1, 2);
+
+        answer(3);
+        assertThat(lastObserved().rollCall().answered()).containsOnly(1, 2, 3);
+    }
+
+    @Test
+    void answersToAnEarlierVerdictDoNotCount() {
+        becomeActive();
+        die(4);
+        answer(2);
+        long earlier = peers.rollCall;
+
+        die(3);
+        peers.answer(2, epochOf(2), earlier);
+        pass(RollCalls.MAX_WAIT_MS);
+
+        assertThat(lastObserved().rollCall()).isEqualTo(new RollCall(Set.of(3, 4), Set.of(1)));
+    }
+
+    @Test
+    void theAnswerOfAnEarlierRegistrationDoesNotCount() {
+        becomeActive();
+        die(4);
+        answer(2);
+
+        deliver(new StoreEvent.BrokersObserved(List.of(broker(1, epochOf(1)), broker(2, 999), broker(4, epochOf(4)))));
+        pass(RollCalls.MAX_WAIT_MS);
+
+        assertThat(lastObserved().rollCall().answered()).containsOnly(1);
+    }
+
+    @Test
+    void missedHeartbeatsProveNoDeath() {
+        becomeActive();
+
+        peers.hang(4, epochOf(4));
+        run();
+        pass(RollCalls.MAX_WAIT_MS);
+
+        assertThat(suspected()).containsOnly(4);
+        assertThat(lastObserved().rollCall().dead()).isEmpty();
+    }
+
+    @Test
+    void aTakeoverHasTheAnswersFromBeforeAndAfterTheElection() {
+        die(4);
+        answer(2);
+        becomeActive();
+        assertThat(core.steps).isEmpty();
+
+        answer(3);
+
+        assertThat(core.steps.getFirst())
+                .isInstanceOfSatisfying(
+                        Event.ClusterLoaded.class,
+                        first -> assertThat(first.loaded().rollCall())
+                                .isEqualTo(new RollCall(Set.of(4), Set.of(1, 2, 3))));
+    }
+}

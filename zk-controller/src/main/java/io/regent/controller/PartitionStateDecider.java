@@ -60,6 +60,13 @@ final class PartitionStateDecider {
         progress(partition);
     }
 
+    /** Crashed members leave the ISR before a reassignment is checked, or it could keep only their logs. */
+    void removeCrashed(PartitionId partition) {
+        if (restarts.hasCrashes() && builder.state(partition).exists() && !image.isBeingDeleted(partition.topic())) {
+            decideLeaderAndIsr(partition);
+        }
+    }
+
     private void decideLeaderAndIsr(PartitionId partition) {
         PartitionState before = builder.state(partition);
         // A step may decide a partition several times. A broker that it has just elected must not count as crashed
@@ -119,10 +126,6 @@ final class PartitionStateDecider {
      * epoch rises, so that its replicas accept the LeaderAndIsr. Not for topics that are being deleted.
      */
     void reassign(PartitionId partition, Assignment wanted) {
-        if (restarts.hasCrashes() && builder.state(partition).exists()) {
-            // Crashed members leave the ISR first, or the reassignment could end with only their logs.
-            decideLeaderAndIsr(partition);
-        }
         Assignment ended = isComplete(partition, wanted) ? Assignment.of(wanted.target()) : wanted;
         if (wanted.onlyRemoves() && !ended.isReassigning()) {
             dropFormerOrder(partition);

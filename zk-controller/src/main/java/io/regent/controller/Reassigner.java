@@ -53,7 +53,8 @@ final class Reassigner {
         Replicas former = formerOrder(partition, current);
         Assignment next = current.reassignTo(target.orElse(former));
         if (outcome.isOk()) {
-            outcome = checkPartition(now, partition, next);
+            decider.removeCrashed(partition);
+            outcome = checkPartition(partition, next);
         }
         if (!outcome.isOk() || next.equals(current)) {
             return outcome;
@@ -182,19 +183,24 @@ final class Reassigner {
                         : partition + " is not being reassigned.");
     }
 
-    private static Outcome checkPartition(ClusterImage now, PartitionId partition, Assignment next) {
+    private Outcome checkPartition(PartitionId partition, Assignment next) {
         if (now.isBeingDeleted(partition.topic())) {
             return Outcome.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "The topic is being deleted.");
         }
         if (!now.assignment(partition).exists()) {
             return Outcome.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "The partition does not exist.");
         }
-        PartitionState state = now.state(partition);
+        PartitionState state = builder.state(partition);
         if (state.isUnreadable()
                 && !next.replicas().containsAll(now.assignment(partition).replicas())) {
             return invalid(
                     "The state of " + partition
                             + " cannot be read, so the replicas that this removes may be the only ones in the ISR. Repair its znode first.");
+        }
+        if (builder.edit().comparison(partition).isPresent()
+                && !next.replicas().containsAll(now.assignment(partition).replicas())) {
+            return invalid("The logs of " + partition + " are being compared, and the replicas that this removes may"
+                    + " have records that the others lack. Try again when it has a leader.");
         }
         if (state.exists() && state.isr().stream().noneMatch(next.replicas()::contains)) {
             // As in KRaft: all replicas that have every acknowledged record would be removed.

@@ -3,8 +3,6 @@ package io.regent.controller;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
-import io.regent.metadata.PartitionState;
-import io.regent.metadata.TopicImage;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +10,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The registrations that no controller has handled yet, and which of them follow a crash. A broker that has stopped cleanly, or has only
@@ -76,30 +73,20 @@ final class Restarts {
     void handle(DecisionBuilder builder, ClusterImage image) {
         SortedMap<Integer, KnownBrokers.Entry> entries = new TreeMap<>(known.brokers());
         for (BrokerRegistration broker : unhandled) {
-            int id = broker.id();
-            boolean mayHaveLostRecords = hasCrashed(id)
-                    && (known.entry(id).isPresent() || statesOf(id, image).anyMatch(PartitionState::exists));
-            if (mayHaveLostRecords) {
-                builder.restarted(id);
+            if (hasCrashed(broker.id()) && hasRunBefore(broker.id(), image)) {
+                builder.restarted(broker.id());
             }
-            if (!mayHaveLostRecords || !mayHaveHiddenReplica(id, image)) {
-                entries.put(id, new KnownBrokers.Entry(broker.epoch(), KnownBrokers.UNKNOWN_MIN_ISR));
-            }
+            entries.put(broker.id(), new KnownBrokers.Entry(broker.epoch(), KnownBrokers.UNKNOWN_MIN_ISR));
         }
         entries.keySet().removeIf(id -> !image.isRegistered(id) && !image.hostsAny(id));
         builder.setKnownBrokers(entries);
     }
 
-    /** If an unreadable znode may hide a replica, the term that follows the znode's repair has to handle the crash. */
-    private static boolean mayHaveHiddenReplica(int brokerId, ClusterImage image) {
-        return image.topics().stream().anyMatch(TopicImage::isUnreadable)
-                || statesOf(brokerId, image).anyMatch(PartitionState::isUnreadable);
-    }
-
-    private static Stream<PartitionState> statesOf(int brokerId, ClusterImage image) {
-        return image.topicsOf(brokerId).stream()
-                .flatMap(topic -> IntStream.range(0, topic.partitionCount())
-                        .filter(number -> topic.assignment(number).replicas().contains(brokerId))
-                        .mapToObj(topic::state));
+    private boolean hasRunBefore(int brokerId, ClusterImage image) {
+        return known.entry(brokerId).isPresent()
+                || image.topicsOf(brokerId).stream()
+                        .anyMatch(topic -> IntStream.range(0, topic.partitionCount())
+                                .anyMatch(number -> topic.state(number).exists()
+                                        && topic.assignment(number).replicas().contains(brokerId)));
     }
 }

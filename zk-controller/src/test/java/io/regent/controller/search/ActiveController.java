@@ -2,9 +2,6 @@ package io.regent.controller.search;
 
 import static io.regent.controller.search.RegentTerm.PARTITION;
 
-import io.regent.metadata.RollCall;
-import io.regent.metadata.PartitionSet;
-import java.util.function.Predicate;
 import io.regent.controller.Term;
 import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.event.ControllerRequests;
@@ -13,8 +10,10 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.LogEnd;
+import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.RollCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The owner of {@code /controller} in a {@link Cluster}, and the znodes that it writes. It passes what happens in the cluster to a {@link
@@ -120,7 +120,10 @@ final class ActiveController {
             return false;
         }
         boolean observed = term.isPresent() ? observeAsRegent(term.get(), choices) : observeAsKafka(choices);
-        return observed || announce() || reportFailedDirectory() || term.filter(this::query).isPresent();
+        return observed
+                || announce()
+                || reportFailedDirectory()
+                || term.filter(this::query).isPresent();
     }
 
     /** Kafka's leader ignores a LeaderAndIsr request that names no leader, and so continues to lead. */
@@ -143,7 +146,8 @@ final class ActiveController {
                 continue;
             }
             if (term.isPresent() && term.get().image().isReplicaOnline(node.id, PARTITION)) {
-                step(new Event.LeaderAndIsrResponseReceived(node.id, node.epoch, PartitionSet.EMPTY, PartitionSet.of(PARTITION)));
+                step(new Event.LeaderAndIsrResponseReceived(
+                        node.id, node.epoch, PartitionSet.EMPTY, PartitionSet.of(PARTITION)));
                 return true;
             }
             if (term.isEmpty() && !offline.contains(node.id)) {
@@ -157,8 +161,12 @@ final class ActiveController {
 
     /** An election outside the ISR is clean if Regent's controller has compared the log with that of a live member. */
     private void write(PartitionState next) {
-        if (cluster.setup().unclean() && next.hasLeader() && !state.isr().contains(next.leader())
-                && term.filter(running -> state.isr().stream().anyMatch(id -> running.image().isReplicaOnline(id, PARTITION))).isEmpty()) {
+        if (cluster.setup().unclean()
+                && next.hasLeader()
+                && !state.isr().contains(next.leader())
+                && term.filter(running -> state.isr().stream()
+                                .anyMatch(id -> running.image().isReplicaOnline(id, PARTITION)))
+                        .isEmpty()) {
             cluster.electedUncleanly();
         }
         state = next;
@@ -201,16 +209,23 @@ final class ActiveController {
                 live.add(node.registration());
             }
         }
-        return new Event.BrokersObserved(live, suspected, suspectedRegistrations, ids(cluster::isUnreachable), rollCall(observer));
+        return new Event.BrokersObserved(
+                live, suspected, suspectedRegistrations, ids(cluster::isUnreachable), rollCall(observer));
     }
 
     private RollCall rollCall(Node observer) {
-        return new RollCall(ids(node -> node.isIn(observer.verdicts) && observer.hasSeenDie(node)), ids(node -> node.isIn(observer.answered)));
+        return new RollCall(
+                ids(node -> node.isIn(observer.verdicts) && observer.hasSeenDie(node)),
+                ids(node -> node.isIn(observer.answered)));
     }
 
     private Set<Integer> ids(Predicate<Node> condition) {
         Set<Integer> ids = new TreeSet<>();
-        for (Node node : cluster.nodes()) { if (condition.test(node)) { ids.add(node.id); } }
+        for (Node node : cluster.nodes()) {
+            if (condition.test(node)) {
+                ids.add(node.id);
+            }
+        }
         return ids;
     }
 
@@ -313,8 +328,7 @@ final class ActiveController {
         }
         offline = offline.without(changed);
         Replicas gone = changed.filter(id -> cluster.node(id).epochAtKafkasController != Node.NO_SESSION);
-        write(kafka().brokersGone(
-                        state, inArbitraryOrder(gone, choices), online().without(gone)));
+        write(kafka().brokersGone(state, inArbitraryOrder(gone, choices), online().without(gone)));
         write(kafka().brokerStarted(state, online()));
         cluster.nodes().forEach(each -> each.epochAtKafkasController = registeredEpoch(each));
         return true;
@@ -345,7 +359,9 @@ final class ActiveController {
                     isr,
                     LeaderRecovery.RECOVERED,
                     Map.of());
-            request(new ControllerRequests.AlterPartition(leader.id, leader.epoch, List.of(change)), (now, live) -> kafka().alterIsr(now, isr, live));
+            request(
+                    new ControllerRequests.AlterPartition(leader.id, leader.epoch, List.of(change)),
+                    (now, live) -> kafka().alterIsr(now, isr, live));
         }
         if (state.leaderEpoch() == before.leaderEpoch()) {
             leader.role = state;
@@ -355,13 +371,17 @@ final class ActiveController {
 
     void shutDown(Node node) {
         if (isReachedBy(node)) {
-            request(new ControllerRequests.Shutdown(node.id, node.epoch), (now, live) -> kafka().shutDown(now, node.id, live));
+            request(
+                    new ControllerRequests.Shutdown(node.id, node.epoch),
+                    (now, live) -> kafka().shutDown(now, node.id, live));
         }
     }
 
     void electPreferred() {
         if (isRunning()) {
-            request(new ControllerRequests.ElectLeaders(ControllerRequests.ElectionType.PREFERRED, Optional.empty()), kafka()::electPreferred);
+            request(
+                    new ControllerRequests.ElectLeaders(ControllerRequests.ElectionType.PREFERRED, Optional.empty()),
+                    kafka()::electPreferred);
         }
     }
 
@@ -409,7 +429,12 @@ final class ActiveController {
     }
 
     void addTo(Fingerprint print) {
-        print.add(owner).add(state.leader()).add(state.isr()).add(offline).add(wasLastRegents).add(known.isKept());
+        print.add(owner)
+                .add(state.leader())
+                .add(state.isr())
+                .add(offline)
+                .add(wasLastRegents)
+                .add(known.isKept());
         term.ifPresent(running -> running.addTo(print, cluster.replicaNodes()));
         for (Node node : cluster.replicaNodes()) {
             print.add(known.entry(node.id).isPresent())
@@ -427,8 +452,6 @@ final class ActiveController {
 
     @Override
     public String toString() {
-        return owner == NOBODY
-                ? "no controller"
-                : "controller " + owner;
+        return owner == NOBODY ? "no controller" : "controller " + owner;
     }
 }

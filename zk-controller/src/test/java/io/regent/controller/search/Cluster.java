@@ -1,7 +1,6 @@
 package io.regent.controller.search;
 
 import io.regent.controller.ElectionRules;
-import java.util.OptionalLong;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionState;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The nodes of a cluster with one partition, their sessions and their logs, and what each {@link Step} does to them. {@link
@@ -139,7 +139,8 @@ final class Cluster {
 
     private boolean waitsToRegister(Node node) {
         boolean hasCrashed = node.isRegent() && node.lastCleanEpoch == RegistrationMark.UNCLEAN;
-        return (hasCrashed && ElectionRules.delaysRegistration(state(), node.id)) || (node.hasSession() && !mayRegisterEarly(node));
+        return (hasCrashed && ElectionRules.delaysRegistration(state(), node.id))
+                || (node.hasSession() && !mayRegisterEarly(node));
     }
 
     /** A Regent broker does not wait for its old session if the controller that handles its restart is sure to be Regent's. */
@@ -253,7 +254,8 @@ final class Cluster {
             changed = controller.react(choices);
             nodes.forEach(this::commit);
             // Followers truncate what the leader lacks, so it is lost from the moment at which that broker leads.
-            leader().ifPresent(leader -> Property.KEEPS_COMMITTED_RECORDS.require(mayLoseRecords || (committed & ~leader.log.records()) == 0, this));
+            leader().ifPresent(leader -> Property.KEEPS_COMMITTED_RECORDS.require(
+                    mayLoseRecords || (committed & ~leader.log.records()) == 0, this));
             changed |= expandIsr();
         }
     }
@@ -284,7 +286,9 @@ final class Cluster {
             if (other.hasSession()) {
                 sessions |= other.bit();
                 reached |= node.reaches(other) ? other.bit() : 0;
-                verdicts |= other != node && (other.isDeregistered || isSilent(other) || node.hasSeenDie(other)) ? other.bit() : 0;
+                verdicts |= other != node && (other.isDeregistered || isSilent(other) || node.hasSeenDie(other))
+                        ? other.bit()
+                        : 0;
             }
         }
         int earlierAnswers = (verdicts & ~node.verdicts) == 0 ? node.answered & sessions : 0;
@@ -296,8 +300,7 @@ final class Cluster {
 
     /** Whether the witnesses have a verdict of silence on which the controller acts. Kafka's brokers get none behind a cut. */
     private boolean isSilent(Node node) {
-        return setup.hasWitnesses()
-                && (node.isCut ? node.isRegent() : node.isPauseReported);
+        return setup.hasWitnesses() && (node.isCut ? node.isRegent() : node.isPauseReported);
     }
 
     /** Whether the witnesses have a verdict on a Kafka broker behind a cut, which keeps its leaders. */
@@ -335,7 +338,8 @@ final class Cluster {
     }
 
     boolean hasCaughtUp(Node node) {
-        return follows(node) && node.log.records() == node(node.role.leader()).log.records();
+        return follows(node)
+                && node.log.records() == node(node.role.leader()).log.records();
     }
 
     private void damage(Node node, Log remaining) {
@@ -378,7 +382,8 @@ final class Cluster {
     private boolean expandIsr() {
         for (Node node : nodes) {
             if (!state().isr().contains(node.id)
-                    && node.role.leaderEpoch() == state().leaderEpoch() && hasCaughtUp(node)
+                    && node.role.leaderEpoch() == state().leaderEpoch()
+                    && hasCaughtUp(node)
                     && controller.alterIsr(leader().orElseThrow(), state().isr().union(Replicas.of(node.id)))) {
                 return true;
             }
@@ -449,7 +454,10 @@ final class Cluster {
      * @param mayWrite whether another record may follow. Otherwise the epochs of records matter only to each other
      */
     long fingerprint(boolean mayWrite) {
-        Fingerprint print = new Fingerprint().add(minIsr).add(mayLoseRecords ? -1 : committed).add(recordCount());
+        Fingerprint print = new Fingerprint()
+                .add(minIsr)
+                .add(mayLoseRecords ? -1 : committed)
+                .add(recordCount());
         BitSet epochs = new BitSet();
         epochs.set(state().leaderEpoch());
         if (mayWrite) {
@@ -467,7 +475,10 @@ final class Cluster {
         }
         for (Node node : nodes) {
             node.addTo(print, node.id <= setup.replicaCount());
-            print.add(node.role.hasLeader() ? epochs.get(0, node.role.leaderEpoch()).cardinality() : -1);
+            print.add(
+                    node.role.hasLeader()
+                            ? epochs.get(0, node.role.leaderEpoch()).cardinality()
+                            : -1);
             int earlier = 0;
             for (Node other : nodes) {
                 earlier += other.silentSince < node.silentSince ? 1 : 0;
@@ -481,7 +492,6 @@ final class Cluster {
     @Override
     public String toString() {
         List<Log> logs = replicaNodes().stream().map(node -> node.log).toList();
-        return "leader " + state().leader() + ", ISR " + state().isr() + ", logs " + logs + ", "
-                + controller;
+        return "leader " + state().leader() + ", ISR " + state().isr() + ", logs " + logs + ", " + controller;
     }
 }

@@ -20,13 +20,16 @@ class KafkaHistoriesTest {
         for (String history : Files.readString(FILE).split("\n\n", -1)) {
             int minIsr = history.contains("min.insync.replicas=2") ? 2 : 1;
             boolean unclean = history.contains("unclean.leader.election.enable=true");
-            Cluster cluster = Cluster.healthy(new Setup(List.of(KAFKA_3_9, KAFKA_3_9, KAFKA_3_9), 2, minIsr, unclean, Setup.Variant.USUAL));
-            List<String> lines = history.lines().filter(line -> line.contains(" -> ")).toList();
+            Cluster cluster = Cluster.healthy(
+                    new Setup(List.of(KAFKA_3_9, KAFKA_3_9, KAFKA_3_9), 2, minIsr, unclean, Setup.Variant.USUAL));
+            List<String> lines =
+                    history.lines().filter(line -> line.contains(" -> ")).toList();
             assertThat(lines).isNotEmpty();
             for (String line : lines) {
                 String[] words = line.split(" ", 4);
                 Kind kind = words[0].startsWith("WRITE") ? Kind.WRITE : Kind.valueOf(words[0]);
-                cluster = afterFetches(cluster.after(new Step(kind, Integer.parseInt(words[1]))).getFirst());
+                cluster = afterFetches(cluster.after(new Step(kind, Integer.parseInt(words[1])))
+                        .getFirst());
                 assertThat(describe(cluster)).as("%s in%n%s", line, history).isEqualTo(words[3]);
             }
         }
@@ -36,14 +39,19 @@ class KafkaHistoriesTest {
     private static Cluster afterFetches(Cluster cluster) {
         return cluster.replicaNodes().stream()
                 .filter(cluster::follows)
-                .map(follower -> cluster.after(new Step(Kind.FETCH, follower.id)).getFirst())
+                .map(follower ->
+                        cluster.after(new Step(Kind.FETCH, follower.id)).getFirst())
                 .findFirst()
                 .orElse(cluster);
     }
 
     private static String describe(Cluster cluster) {
         int controller = cluster.controller().owner();
-        return "registered " + cluster.nodes().stream().filter(Node::hasSession).map(node -> node.id).toList()
+        return "registered "
+                + cluster.nodes().stream()
+                        .filter(Node::hasSession)
+                        .map(node -> node.id)
+                        .toList()
                 + ", controller " + (controller > 0 ? controller : -1)
                 + ", leader " + cluster.state().leader()
                 + ", ISR " + cluster.state().isr().stream().sorted().boxed().toList()

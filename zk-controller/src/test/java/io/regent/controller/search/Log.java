@@ -53,6 +53,7 @@ record Log(int records, int start) {
 
     @Override
     public String toString() {
-        return BitSet.valueOf(new long[] {records}).stream().boxed().toList() + (start > 0 ? " from offset " + start : "");
+        return BitSet.valueOf(new long[] {records}).stream().boxed().toList()
+                + (start > 0 ? " from offset " + start : "");
     }
 }

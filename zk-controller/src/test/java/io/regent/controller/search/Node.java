@@ -1,10 +1,10 @@
 package io.regent.controller.search;
 
-import io.regent.metadata.Replicas;
 import io.regent.controller.GivenBrokers;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.Replicas;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

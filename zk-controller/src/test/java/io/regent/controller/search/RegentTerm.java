@@ -1,9 +1,5 @@
 package io.regent.controller.search;
 
-import io.regent.controller.event.StoredHistory;
-import io.regent.metadata.KnownBrokers;
-import io.regent.metadata.Operations;
-import io.regent.metadata.LogEnd;
 import io.regent.controller.Controller;
 import io.regent.controller.ControllerSettings;
 import io.regent.controller.Term;
@@ -11,10 +7,14 @@ import io.regent.controller.decision.BrokerQuery;
 import io.regent.controller.decision.Decision;
 import io.regent.controller.decision.DecisionCheck;
 import io.regent.controller.event.Event;
+import io.regent.controller.event.StoredHistory;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.LogEnd;
 import io.regent.metadata.MinIsrOverrides;
+import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ProtocolLevel;
@@ -34,11 +34,7 @@ import java.util.TreeMap;
  * @param queries those that no broker has responded to yet
  * @param timeoutTick that of the last timer that is running
  */
-record RegentTerm(
-        Controller controller,
-        ClusterImage image,
-        List<BrokerQuery> queries,
-        OptionalLong timeoutTick) {
+record RegentTerm(Controller controller, ClusterImage image, List<BrokerQuery> queries, OptionalLong timeoutTick) {
 
     static final PartitionId PARTITION = new PartitionId("orders", 0);
     static final TopicId TOPIC_ID = new TopicId(1, 1);
@@ -71,7 +67,10 @@ record RegentTerm(
                 new ControllerSettings(setup.unclean(), 1, (short) 1, true, 10, ProtocolLevel.NEWEST);
         return new RegentTerm(new Controller(settings, term), ClusterImage.EMPTY, List.of(), OptionalLong.empty())
                 .step(new Event.ClusterLoaded(
-                        loaded, new TreeMap<>(), new StoredHistory(known, Operations.NONE, true), Optional.of(ProtocolLevel.NEWEST)));
+                        loaded,
+                        new TreeMap<>(),
+                        new StoredHistory(known, Operations.NONE, true),
+                        Optional.of(ProtocolLevel.NEWEST)));
     }
 
     /** Without rights a minimum of 2 is a static setting of the brokers, so that the controller cannot know it. */
@@ -89,11 +88,7 @@ record RegentTerm(
         open.addAll(decision.followUps().queries());
         open.removeIf(query -> !decision.image().isLive(query.brokerId(), query.brokerEpoch()));
         OptionalLong started = decision.followUps().timeoutTick();
-        return new RegentTerm(
-                controller,
-                decision.image(),
-                open,
-                started.isPresent() ? started : timeoutTick);
+        return new RegentTerm(controller, decision.image(), open, started.isPresent() ? started : timeoutTick);
     }
 
     RegentTerm responded(BrokerQuery query, Event response) {
@@ -124,7 +119,9 @@ record RegentTerm(
         print.add(topicConfig().hashCode());
         image.comparisons().of(PARTITION).ifPresent(running -> {
             print.add(timeoutTick.isPresent()).add(image.comparisons().ticks().hasExpired(running.sinceTick()));
-            running.probes().forEach(probe -> print.add(probe.brokerId()).add(probe.end().map(LogEnd::offset).orElse(-1L)));
+            running.probes()
+                    .forEach(probe -> print.add(probe.brokerId())
+                            .add(probe.end().map(LogEnd::offset).orElse(-1L)));
         });
         int queried = 0;
         for (BrokerQuery query : queries) {

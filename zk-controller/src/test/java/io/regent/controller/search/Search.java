@@ -97,7 +97,9 @@ final class Search {
 
     private void requireLeader(Cluster cluster) {
         if (cluster.leader().isEmpty()
-                && cluster.state().isr().stream().mapToObj(cluster::node).allMatch(node -> node.runs() && !node.hasFailedDirectory)
+                && cluster.state().isr().stream()
+                        .mapToObj(cluster::node)
+                        .allMatch(node -> node.runs() && !node.hasFailedDirectory)
                 && cluster.nodes().stream().anyMatch(node -> node.runs() && setup.mayBeController(node.id))
                 && cluster.nodes().stream().noneMatch(node -> node.isCut)) {
             for (Cluster later : cluster.after(new Step(Step.Kind.WAIT, 0))) {

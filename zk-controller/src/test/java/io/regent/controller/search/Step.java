@@ -59,12 +59,20 @@ record Step(Kind kind, int node) {
             case WRITE -> cluster.recordCount() < maxRecords && target.leads();
             case FETCH -> cluster.follows(target) && !cluster.hasCaughtUp(target);
             case START -> target.isDown();
-            case REPORT -> setup.hasWitnesses() && target.status == Node.Status.PAUSED && target.hasSession() && !target.isPauseReported;
+            case REPORT ->
+                setup.hasWitnesses()
+                        && target.status == Node.Status.PAUSED
+                        && target.hasSession()
+                        && !target.isPauseReported;
             case RESUME -> target.status == Node.Status.PAUSED;
             case RECONNECT -> target.isCut && target.runs();
             case KILL -> !target.isDown();
             case STOP, PAUSE -> target.runs();
-            case CUT -> isReplica && (target.runs() || !target.hasSession()) && !target.isCut && cluster.controller().owner() != node;
+            case CUT ->
+                isReplica
+                        && (target.runs() || !target.hasSession())
+                        && !target.isCut
+                        && cluster.controller().owner() != node;
             case LOSE_TAIL -> target.status == Node.Status.KILLED && !target.log.isEmpty();
             case EMPTY_DISK -> target.isDown() && target.log.end() > 0;
             case FAIL_DIRECTORY -> isReplica && target.runs() && !target.hasFailedDirectory;
@@ -72,7 +80,8 @@ record Step(Kind kind, int node) {
             case END_SESSION -> target.silentSince > 0;
             case WAIT -> true;
             case MOVE_CONTROLLER -> target.runs() && !target.isCut && setup.mayBeController(node);
-            case ELECT_PREFERRED -> cluster.state().leader() != 1 && cluster.state().isr().contains(1);
+            case ELECT_PREFERRED ->
+                cluster.state().leader() != 1 && cluster.state().isr().contains(1);
             case CHANGE_MIN_ISR -> setup.hasRights();
             case CUT_POWER -> !cluster.nodes().stream().allMatch(Node::isDown);
             case STOP_ALL, STALL_ZOOKEEPER ->

@@ -53,14 +53,19 @@ final class Transition {
     }
 
     void check() {
-        if (after.equals(before) && before.hasLeader() && present.filter(id -> !hasRegisteredAgain(id)).containsAll(before.isr()) && request == Request.NONE) {
+        if (after.equals(before)
+                && before.hasLeader()
+                && present.filter(id -> !hasRegisteredAgain(id)).containsAll(before.isr())
+                && request == Request.NONE) {
             // Kafka's controller has nothing to do either. Most decisions are of this kind.
             return;
         }
         if (!isLikeKafkaWithout(Replicas.NONE)) {
-            Replicas failing = present.filter(id -> image.isSuspected(id) || image.unreachable().contains(id));
+            Replicas failing = present.filter(
+                    id -> image.isSuspected(id) || image.unreachable().contains(id));
             Property.DECIDES_LIKE_KAFKA.require(subsets(failing).stream().anyMatch(this::isLikeKafkaWithout), this);
-            Replicas dropped = before.isr().without(after.isr()).filter(id -> failing.contains(id) && !mayHaveLostRecords(id));
+            Replicas dropped =
+                    before.isr().without(after.isr()).filter(id -> failing.contains(id) && !mayHaveLostRecords(id));
             Property.LEAVES_ENOUGH_MEMBERS.require(dropped.stream().allMatch(this::leavesEnoughMembers), this);
         }
         Property.PREFERS_THE_BETTER_LOG.require(!passesOverBetterLog(), this);
@@ -71,7 +76,8 @@ final class Transition {
         Replicas live = present.without(expired);
         Replicas registeredAgain = live.filter(this::hasRegisteredAgain);
         for (Replicas noticed : subsets(registeredAgain)) {
-            Replicas restarted = noticed.union(registeredAgain.filter(id -> before.hasLeader() && mayHaveLostRecords(id)));
+            Replicas restarted =
+                    noticed.union(registeredAgain.filter(id -> before.hasLeader() && mayHaveLostRecords(id)));
             for (PartitionState kafkas : statesOfKafka(live, restarted)) {
                 if (differsAsPromised(kafkas, expired)) {
                     return true;
@@ -102,8 +108,11 @@ final class Transition {
     }
 
     private boolean differsAsPromised(PartitionState kafkas, Replicas expired) {
-        Replicas mayStay = before.isr().stream().anyMatch(present::contains) ? expired.filter(before.isr()::contains) : before.isr();
-        boolean hasKafkasIsr = after.isr().containsAll(kafkas.isr()) && mayStay.containsAll(after.isr().without(kafkas.isr()));
+        Replicas mayStay = before.isr().stream().anyMatch(present::contains)
+                ? expired.filter(before.isr()::contains)
+                : before.isr();
+        boolean hasKafkasIsr = after.isr().containsAll(kafkas.isr())
+                && mayStay.containsAll(after.isr().without(kafkas.isr()));
         int choice = kafkas.leader();
         if (after.leader() == choice) {
             return hasKafkasIsr;
@@ -121,7 +130,10 @@ final class Transition {
 
     private boolean leavesEnoughMembers(int dropped) {
         int required = controller.hasSeenDie(cluster.node(dropped)) ? cluster.minIsr() : Math.max(2, cluster.minIsr());
-        return after.isr().filter(id -> cluster.node(id).isIn(controller.answered)).size() >= required;
+        return after.isr()
+                        .filter(id -> cluster.node(id).isIn(controller.answered))
+                        .size()
+                >= required;
     }
 
     private boolean passesOverBetterLog() {
@@ -131,11 +143,16 @@ final class Transition {
         Node leader = cluster.node(after.leader());
         return reportsLog(leader)
                 && cluster.replicaNodes().stream()
-                        .anyMatch(other -> reportsLog(other) && other.log.end() > leader.log.end() && leader.log.isPrefixOf(other.log));
+                        .anyMatch(other -> reportsLog(other)
+                                && other.log.end() > leader.log.end()
+                                && leader.log.isPrefixOf(other.log));
     }
 
     private boolean reportsLog(Node node) {
-        return cluster.setup().hasRights() && image.isLive(node.id) && controller.reaches(node) && !node.hasFailedDirectory;
+        return cluster.setup().hasRights()
+                && image.isLive(node.id)
+                && controller.reaches(node)
+                && !node.hasFailedDirectory;
     }
 
     private boolean isCrashedOrOutOfSync(int id) {
@@ -152,7 +169,10 @@ final class Transition {
     }
 
     private boolean hasRegisteredAgain(int id) {
-        return known.isKept() && image.registration(id).filter(broker -> !known.has(id, broker.epoch())).isPresent();
+        return known.isKept()
+                && image.registration(id)
+                        .filter(broker -> !known.has(id, broker.epoch()))
+                        .isPresent();
     }
 
     /** Whether the broker has registered again without showing that it has kept its log. */
@@ -171,7 +191,7 @@ final class Transition {
 
     @Override
     public String toString() {
-        return "leader " + after.leader() + " and ISR " + after.isr() + " follow " + cluster + ", with the live brokers "
-                + image.brokers().keySet() + " and the suspected " + image.suspected();
+        return "leader " + after.leader() + " and ISR " + after.isr() + " follow " + cluster
+                + ", with the live brokers " + image.brokers().keySet() + " and the suspected " + image.suspected();
     }
 }

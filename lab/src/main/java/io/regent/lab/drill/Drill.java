@@ -211,7 +211,9 @@ public final class Drill {
                 context.observer().observeWithout(casualties.brokersIn(before)).orElse(before);
         FailureRules rules = new FailureRules(
                 DrillClients.settingsOf(cluster.clients(), victim.id()),
-                before.live().size());
+                before.live().size(),
+                context.workload().replicationFactor(),
+                context.workload().minInsyncReplicas());
         DrillRound round = new DrillRound(context, step, number, atFault, controller, casualties, rules);
         view.round(round.title());
         view.println(round.expectation());

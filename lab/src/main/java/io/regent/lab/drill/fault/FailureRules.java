@@ -11,8 +11,10 @@ import java.util.Optional;
  *
  * @param config the settings of a broker; empty when they could not be read
  * @param brokers how many there are
+ * @param replicas the replication factor of the drill's topic
+ * @param minInsyncReplicas that topic's min.insync.replicas
  */
-public record FailureRules(Map<String, String> config, int brokers) {
+public record FailureRules(Map<String, String> config, int brokers, int replicas, int minInsyncReplicas) {
     private static final String DETECTION = "regent.failure.detection";
     private static final String SILENCE = "regent.failure.silence.timeout.ms";
     private static final String HEARTBEAT = "regent.failure.heartbeat.timeout.ms";
@@ -22,6 +24,9 @@ public record FailureRules(Map<String, String> config, int brokers) {
 
     /** An unresponsive node is declared dead only if two others report it. */
     private static final int BROKERS_FOR_SILENCE = 3;
+
+    /** A silent broker leaves an ISR before its session ends only if two members remain. */
+    private static final int REPLICAS_FOR_SILENCE = 3;
 
     /** ZooKeeper rounds the end of a session up to its next tick. */
     private static final long TICK_MS = 2_000;
@@ -51,6 +56,11 @@ public record FailureRules(Map<String, String> config, int brokers) {
      */
     record Limit(long waitMs, String rule) {}
 
+    /** For a topic with a replica on each broker, of which one has to be in sync. */
+    public FailureRules(Map<String, String> config, int brokers) {
+        this(config, brokers, brokers, 1);
+    }
+
     private boolean known() {
         return !config.isEmpty();
     }
@@ -75,8 +85,16 @@ public record FailureRules(Map<String, String> config, int brokers) {
                 : afterSession(controller);
     }
 
+    /** After the death of a process that starts again at once. It waits for its session if its ISRs cannot shrink. */
+    Limit afterRestart(boolean controller) {
+        return replicas > 1 && replicas == minInsyncReplicas ? afterSession(controller) : afterDeath(controller);
+    }
+
     /** After a node has stopped responding. */
     Limit afterSilence(boolean controller) {
+        if (replicas < REPLICAS_FOR_SILENCE) {
+            return afterSession(controller);
+        }
         if (watchesConnections() && number(SILENCE) > 0 && brokers >= BROKERS_FOR_SILENCE) {
             return new Limit(
                     number(SILENCE) + PROMPT_FAILOVER_MS,

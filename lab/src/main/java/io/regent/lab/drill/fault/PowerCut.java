@@ -42,7 +42,7 @@ public record PowerCut(int victims, int staggerMs, int damaged) implements Fault
     @Override
     public Expectation expected(Situation before) {
         FailureRules.Limit limit = victims == 1 && before.rules().brokers() > 1
-                ? before.rules().afterDeath(before.victimIsController())
+                ? before.rules().afterRestart(before.victimIsController())
                 : new FailureRules.Limit(Expectation.NO_LIMIT, "brokers restart and recover their logs");
         return new Expectation(Controller.EITHER, false, limit.waitMs(), limit.rule());
     }

@@ -42,13 +42,33 @@ class FailureRulesTest {
         Map<String, String> config = regent("regent.failure.silence.timeout.ms", "2000");
 
         assertThat(new FailureRules(config, 3).afterSilence(true).waitMs()).isEqualTo(3_000);
-        assertThat(new FailureRules(config, 2).afterSilence(true).waitMs()).isEqualTo(25_000);
+        assertThat(new FailureRules(config, 2, 3, 1).afterSilence(true).waitMs())
+                .isEqualTo(25_000);
     }
 
     @Test
     void heartbeatsNeedNoOthers() {
         Map<String, String> config = regent("regent.failure.heartbeat.timeout.ms", "1500");
-        assertThat(new FailureRules(config, 2).afterSilence(false).waitMs()).isEqualTo(3_000);
+        assertThat(new FailureRules(config, 2, 3, 1).afterSilence(false).waitMs())
+                .isEqualTo(3_000);
+    }
+
+    @Test
+    void withTwoReplicasWritesWaitForTheSessionOfASilentBrokerButNotOfADeadOne() {
+        FailureRules rules = new FailureRules(regent("regent.failure.silence.timeout.ms", "2000"), 3, 2, 1);
+
+        assertThat(rules.afterSilence(false).waitMs()).isEqualTo(25_000);
+        assertThat(rules.afterDeath(false).waitMs()).isEqualTo(5_000);
+    }
+
+    @Test
+    void aRestartedBrokerDelaysWritesForItsSessionOnlyIfAllOfSeveralReplicasHaveToBeInSync() {
+        assertThat(new FailureRules(regent(), 3, 2, 2).afterRestart(false).waitMs())
+                .isEqualTo(25_000);
+        assertThat(new FailureRules(regent(), 3, 3, 2).afterRestart(false).waitMs())
+                .isEqualTo(5_000);
+        assertThat(new FailureRules(regent(), 3, 1, 1).afterRestart(false).waitMs())
+                .isEqualTo(5_000);
     }
 
     @Test

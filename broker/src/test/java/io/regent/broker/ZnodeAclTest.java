@@ -148,7 +148,7 @@ class ZnodeAclTest {
         await().atMost(LIMIT)
                 .until(() -> acls(owner, CHROOT + "/regent")
                         .keySet()
-                        .containsAll(Set.of(witness, CHROOT + "/regent/eligible")));
+                        .containsAll(Set.of(witness, CHROOT + "/regent/brokers")));
         assertThat(acls(owner, CHROOT).values()).containsOnly(OPEN);
         String foreign = anonymous.create().withACL(Ids.READ_ACL_UNSAFE).forPath(CHROOT + SilenceZnodes.witnessPath(9));
 

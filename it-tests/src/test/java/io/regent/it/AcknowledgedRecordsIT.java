@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Test;
 /** A fast failover among Regent's brokers costs no record. The brokers reach each other over proxies, and clients reach them directly. */
 class AcknowledgedRecordsIT {
     /** No session ends in a pause, even on a busy machine. */
-    private static final Map<String, String> SETTINGS =
-            Map.of("zookeeper.session.timeout.ms", "40000", "auto.leader.rebalance.enable", "false");
+    private static final Map<String, String> SETTINGS = Settings.merged(
+            FailureSequences.SHORT_LAG,
+            Map.of("zookeeper.session.timeout.ms", "40000", "auto.leader.rebalance.enable", "false"));
 
     @AutoClose
     private static final BrokerProxies PROXIES = new BrokerProxies();
@@ -55,7 +56,10 @@ class AcknowledgedRecordsIT {
 
     @Test
     void pausesInTurnCauseNoUncleanElection() throws Exception {
-        failures.replicasPauseInTurn().assertHealsWithoutLoss();
+        NumberedTopic topic = failures.replicasPauseInTurn();
+        topic.assertHealsWithoutLoss();
+        // A broker that another test kills would stay in this ISR of two, and wait for its long session.
+        topic.delete();
     }
 
     @Test

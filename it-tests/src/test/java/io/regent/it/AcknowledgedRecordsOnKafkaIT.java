@@ -39,7 +39,9 @@ class AcknowledgedRecordsOnKafkaIT {
     static void startCluster() throws Exception {
         cluster = ItCluster.startZooKeeperFor(
                 3,
-                Map.of("min.insync.replicas", "2", "auto.leader.rebalance.enable", "false"),
+                Settings.merged(
+                        FailureSequences.SHORT_LAG,
+                        Map.of("min.insync.replicas", "2", "auto.leader.rebalance.enable", "false")),
                 new MixedLauncher().kafka("kafka-3.9", 1, 2, 3));
         cluster.restore();
         // A single Regent node notices a pause by heartbeats only.
@@ -57,9 +59,22 @@ class AcknowledgedRecordsOnKafkaIT {
         failures.leaderReturnsAtOnceWithoutItsTail().assertHealsWithoutLoss();
     }
 
+    /** The last to die must keep its tail: Kafka's brokers do not report a crash, so it leads with what it has. */
     @Test
-    void deathsInQuickSuccessionLoseNothingThoughTheLastLosesItsTail() throws Exception {
-        failures.dieInTurnAndTheDamagedReturnsLast().assertHealsWithoutLoss();
+    void deathsInQuickSuccessionLoseNothingThoughTheFirstLosesItsTailAndReturnsFirst() throws Exception {
+        NumberedTopic topic = new NumberedTopic(cluster, List.of(1, 2, 3), Map.of());
+        topic.write(FailureSequences.RECORDS);
+        cluster.kill(3);
+        topic.awaitIsrSize(2);
+        cluster.kill(2);
+        cluster.kill(1);
+        cluster.cutUnflushedTails(3);
+
+        List.of(1, 2, 3).forEach(cluster::awaitUnregistered);
+        cluster.startSupervised(3);
+        cluster.startSupervised(1, 2);
+
+        topic.assertHealsWithoutLoss();
     }
 
     @Test
@@ -69,7 +84,7 @@ class AcknowledgedRecordsOnKafkaIT {
 
     @Test
     void anUncleanElectionOnRequestPicksTheLongestLog() throws Exception {
-        NumberedTopic topic = leaderlessWithLongerLogOnBroker3();
+        NumberedTopic topic = leaderlessWithLongerLogOnBroker3(cluster);
         // A new client for each attempt: the first may still have the metadata from before the restarts.
         await("an unclean election")
                 .atMost(ItCluster.TIMEOUT)
@@ -83,12 +98,30 @@ class AcknowledgedRecordsOnKafkaIT {
                     }
                 });
 
-        assertLongestLogLeads(topic);
+        assertLongestLogLeads(cluster, topic);
     }
 
     @Test
     void anUncleanElectionByConfigurationPicksTheLongestLog() throws Exception {
-        NumberedTopic topic = leaderlessWithLongerLogOnBroker3();
+        assertConfigurationElectsLongestLog(cluster);
+    }
+
+    /** Kafka 2.4 does not say in which leader epoch a follower's log ends. */
+    @Test
+    void anUncleanElectionAmongBrokersOfKafka24PicksTheLongestLog(@TempDir Path nodeDirectory) throws Exception {
+        try (ItCluster old = ItCluster.startZooKeeperFor(
+                        3,
+                        Map.of("controlled.shutdown.max.retries", "1"),
+                        new MixedLauncher().kafka("kafka-2.4", 1, 2, 3));
+                ControllerNode node = new ControllerNode(old, nodeDirectory)) {
+            old.restore();
+            node.start();
+            assertConfigurationElectsLongestLog(old);
+        }
+    }
+
+    private static void assertConfigurationElectsLongestLog(ItCluster cluster) throws Exception {
+        NumberedTopic topic = leaderlessWithLongerLogOnBroker3(cluster);
         AlterConfigOp allow =
                 new AlterConfigOp(new ConfigEntry("unclean.leader.election.enable", "true"), AlterConfigOp.OpType.SET);
         try (Admin admin = cluster.admin()) {
@@ -98,11 +131,11 @@ class AcknowledgedRecordsOnKafkaIT {
                     .get();
         }
 
-        assertLongestLogLeads(topic);
+        assertLongestLogLeads(cluster, topic);
     }
 
     /** Broker 1 is the ISR, with 300 records, and is gone. Broker 2 has 100, and broker 3 has 200. */
-    private static NumberedTopic leaderlessWithLongerLogOnBroker3() throws Exception {
+    private static NumberedTopic leaderlessWithLongerLogOnBroker3(ItCluster cluster) throws Exception {
         NumberedTopic topic = new NumberedTopic(cluster, List.of(1, 2, 3), Map.of("min.insync.replicas", "1"));
         for (int broker : List.of(2, 3, 1)) {
             topic.write(100);
@@ -113,7 +146,7 @@ class AcknowledgedRecordsOnKafkaIT {
         return topic;
     }
 
-    private static void assertLongestLogLeads(NumberedTopic topic) {
+    private static void assertLongestLogLeads(ItCluster cluster, NumberedTopic topic) {
         assertThat(topic.awaitLeader()).isEqualTo(3);
         cluster.awaitIsr(topic.name(), 2);
         assertThat(topic.read()).hasSize(200);

@@ -163,13 +163,13 @@ class BrokerQueriesIT {
     }
 
     private void awaitLogEnds(Map<Integer, Integer> writtenIn, IntUnaryOperator emptiedIn) {
-        awaitEnds(WRITTEN, LogQuestion.NO_LIMIT, number -> new LogEnd(writtenIn.get(number), 15));
-        awaitEnds(WRITTEN, 11, number -> new LogEnd(writtenIn.get(number), 11));
-        awaitEnds(WRITTEN, 10, number -> new LogEnd(0, 10));
+        awaitEnds(WRITTEN, LogQuestion.NO_LIMIT, number -> new LogEnd(writtenIn.get(number), 15).startingAt(0));
+        awaitEnds(WRITTEN, 11, number -> new LogEnd(writtenIn.get(number), 11).startingAt(0));
+        awaitEnds(WRITTEN, 10, number -> new LogEnd(0, 10).startingAt(0));
         assertThat(logEnds().values()).allMatch(end -> end.checksum().isPresent());
-        awaitEnds(EMPTY, LogQuestion.NO_LIMIT, number -> new LogEnd(-1, 0));
-        awaitEnds(EMPTIED, LogQuestion.NO_LIMIT, number -> new LogEnd(emptiedIn.applyAsInt(number), 7));
-        awaitEnds(EMPTIED, 3, number -> new LogEnd(-1, 3));
+        awaitEnds(EMPTY, LogQuestion.NO_LIMIT, number -> new LogEnd(-1, 0).startingAt(0));
+        awaitEnds(EMPTIED, LogQuestion.NO_LIMIT, number -> new LogEnd(emptiedIn.applyAsInt(number), 7).startingAt(7));
+        awaitEnds(EMPTIED, 3, number -> new LogEnd(-1, 3).startingAt(7));
     }
 
     /** Asks each broker once, about all its partitions of the topic. */

@@ -141,7 +141,7 @@ class DrillIT {
         Path plan = Files.writeString(
                 directory.resolve("power.drill"), "power --expect 60000\npower --victims 3 --stagger 500 --damaged 1");
 
-        assertThat(PeerProcess.regent("drill", "--plan=" + plan, "--pause=1"))
+        assertThat(PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", sessionTimeout(6_000)))
                 .contains("500 ms apart", "tails lost", "Nothing acknowledged was lost.")
                 .containsPattern("duplicated\\s+0");
     }
@@ -150,7 +150,9 @@ class DrillIT {
     @Tag("thorough")
     void recordsThatAllReplicasLoseAreNotBlamedOnTheFailover() throws Exception {
         PeerProcess.Result result = PeerProcess.run(
-                PeerProcess.regentCommand(List.of(), "drill", "--fault=power", "--victims=3", "--pause=1"), "");
+                PeerProcess.regentCommand(
+                        List.of(), "drill", "--fault=power", "--victims=3", "--pause=1", sessionTimeout(6_000)),
+                "");
 
         assertThat(result.output())
                 .contains("no system could keep them. The failover lost none.")

@@ -17,6 +17,9 @@ record FailureSequences(ItCluster cluster, Map<String, String> topicConfig) {
     static final Map<String, String> TWO_IN_SYNC = Map.of("min.insync.replicas", "2");
     static final int RECORDS = 1_000;
 
+    /** The brokers' setting with which {@link #replicasPauseInTurn} ends before any session does. */
+    static final Map<String, String> SHORT_LAG = Map.of("replica.lag.time.max.ms", "6000");
+
     private static final Duration BETWEEN_DEATHS = Duration.ofMillis(500);
 
     /** Length of the injected pause: above the silence timeout, and far below the session timeout. */
@@ -64,6 +67,8 @@ record FailureSequences(ItCluster cluster, Map<String, String> topicConfig) {
                 Map.of("unclean.leader.election.enable", "true", "min.insync.replicas", "1"));
         cluster.signal(follower, Signal.STOP);
         try {
+            // Silence leaves two members in the ISR, so the leader has to remove the follower for its lag.
+            topic.offerTo(leader);
             topic.awaitIsrSize(1);
             topic.write(RECORDS);
             cluster.signal(leader, Signal.STOP);

@@ -423,6 +423,14 @@ final class ItCluster implements AutoCloseable {
         }
     }
 
+    /** Waits until the session of a Regent broker has ended. A controller may remove its registration earlier. */
+    void awaitEndOfSession(int broker) {
+        try (ZooKeeperView view = zooKeeper()) {
+            await("the end of the session of broker " + broker)
+                    .until(() -> view.client().exists(SilenceZnodes.witnessPath(broker), false) == null);
+        }
+    }
+
     void kill(int broker) {
         end(NodeName.broker(broker), Signal.KILL);
     }

@@ -1,6 +1,5 @@
 package io.regent.it;
 
-import static io.regent.it.FailureSequences.RECORDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,11 +10,12 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of Apache Kafka's brokers fare no worse with a Regent controller than with their own. */
+/** Two of Apache Kafka's brokers beside a single Regent node, which is the controller. */
 @Tag("thorough")
 class KafkaPairIT {
     private static final Duration SESSION = Duration.ofSeconds(6);
@@ -29,7 +29,8 @@ class KafkaPairIT {
     @AutoClose
     private ControllerNode controller;
 
-    private void startBrokers(String peer) throws Exception {
+    @BeforeEach
+    void startZooKeeper() throws Exception {
         cluster = ItCluster.startZooKeeperFor(
                 2,
                 Map.of(
@@ -37,14 +38,13 @@ class KafkaPairIT {
                         Long.toString(SESSION.toMillis()),
                         "auto.leader.rebalance.enable",
                         "false"),
-                new MixedLauncher().kafka(peer, 1, 2));
-        cluster.restore();
+                new MixedLauncher().kafka("kafka-3.9", 1, 2));
         controller = new ControllerNode(cluster, directory);
     }
 
     @Test
     void joiningTakesNoLeaderFromBrokersThatHaveRegisteredAgainSinceTheirElection() throws Exception {
-        startBrokers("kafka-3.9");
+        cluster.restore();
         String topic = "older";
         try (Admin admin = cluster.admin()) {
             admin.createTopics(List.of(ItCluster.placed(topic, List.of(List.of(1, 2, 3), List.of(2, 1, 3)))))
@@ -72,21 +72,23 @@ class KafkaPairIT {
         assertThat(cluster.leadersOf(topic)).isEqualTo(leaders);
     }
 
-    /** Kafka 2.4 does not say in which leader epoch a follower's log ends. */
+    /** The pause stands for a host that dies with its connections open, so only the follower's death is noticed. */
     @Test
-    void brokersOfKafka24ThatDieInTurnLoseNothingThoughTheLastLosesItsTail() throws Exception {
-        startBrokers("kafka-2.4");
+    void aFollowerThatIsKilledAfterItsLeaderHasDiedUnnoticedLeadsWhenItReturns() throws Exception {
+        // The sessions have to end in the order of the deaths, whenever each broker sent its last ping.
+        cluster.configure(2, "zookeeper.session.timeout.ms=14000");
+        cluster.restore();
         controller.start();
         NumberedTopic topic = new NumberedTopic(cluster, List.of(1, 2), Map.of());
-        topic.write(RECORDS);
+        topic.write(FailureSequences.RECORDS);
 
+        cluster.signal(1, Signal.STOP);
         cluster.kill(2);
-        topic.awaitIsrSize(1);
-        cluster.kill(1);
-        cluster.cutUnflushedTails(1);
+        List.of(1, 2).forEach(cluster::awaitUnregistered);
         cluster.startSupervised(2);
-        cluster.startSupervised(1);
 
-        topic.assertHealsWithoutLoss();
+        assertThat(topic.awaitLeader()).isEqualTo(2);
+        topic.write(1);
+        topic.assertNothingLost();
     }
 }

@@ -4,8 +4,11 @@ import static io.regent.it.FailureSequences.RECORDS;
 import static io.regent.it.FailureSequences.TWO_IN_SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.cli.cluster.NodeName;
+import io.regent.cli.node.Signal;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,10 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Which replica leads after the last members of an ISR have failed, and that one does without an operator. */
 @Tag("thorough")
 class LeaderRecoveryIT {
-    private static final String RECOVERY_TIMEOUT = "regent.leader.recovery.timeout.ms";
-
-    /** Longer than any wait of a test, so that no leader comes from the timeout. */
-    private static final Map<String, String> PATIENT = Map.of(RECOVERY_TIMEOUT, "600000");
+    /** No leader comes from the recovery timeout. Sessions are short, since killed brokers wait for them. */
+    private static final Map<String, String> PATIENT =
+            Map.of("regent.leader.recovery.timeout.ms", "600000", "zookeeper.session.timeout.ms", "6000");
 
     @Test
     void aRegentControllerBesideKafkasBrokersThatIsBackAtOnceWithoutItsTailLosesNothing() throws Exception {
@@ -43,8 +45,8 @@ class LeaderRecoveryIT {
     }
 
     @Test
-    void aWholeReplicaLeadsAfterABoundedWaitIfTheDamagedBrokerNeverReturns() throws Exception {
-        try (ItCluster cluster = ItCluster.start(3, Map.of(RECOVERY_TIMEOUT, "3000"))) {
+    void aWholeReplicaLeadsIfTheDamagedBrokerNeverReturns() throws Exception {
+        try (ItCluster cluster = ItCluster.start(3, PATIENT)) {
             List<Integer> brokers = cluster.controllerFirst();
             NumberedTopic topic = new FailureSequences(cluster, TWO_IN_SYNC).dieInTurn(brokers);
             cluster.startSupervised(brokers.get(1), brokers.get(2));
@@ -52,6 +54,25 @@ class LeaderRecoveryIT {
             cluster.awaitIsr(topic.name(), 2);
             topic.write(1);
             topic.assertNothingLost();
+        }
+    }
+
+    @Test
+    void aLeaderThatDiesWithItsFollowerAndReturnsWithAnEmptyDiskLosesNothing() throws Exception {
+        try (ItCluster cluster = ItCluster.start(2, PATIENT)) {
+            List<Integer> brokers = cluster.controllerFirst();
+            NumberedTopic topic = new NumberedTopic(cluster, brokers, TWO_IN_SYNC);
+            topic.write(RECORDS);
+            // The controller is paused first, so that it handles neither death.
+            cluster.signal(brokers.getFirst(), Signal.STOP);
+            brokers.reversed().forEach(cluster::kill);
+            Utils.delete(cluster.local()
+                    .files()
+                    .logDir(NodeName.broker(brokers.getFirst()), 1)
+                    .toFile());
+            cluster.restore();
+
+            topic.assertHealsWithoutLoss();
         }
     }
 

@@ -7,6 +7,7 @@ import io.regent.cli.node.BrokerProbe;
 import io.regent.metadata.PartitionState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -97,7 +99,11 @@ final class NumberedTopic {
     /** The first batch of an idempotent producer. Its records must not be lost, so the test sends it until it is acknowledged. */
     MemoryRecords idempotentBatch(int records) {
         IntStream.range(next, next + records).forEach(acknowledged::add);
-        SimpleRecord[] batch = Stream.generate(this::nextRecord).limit(records).toArray(SimpleRecord[]::new);
+        return firstBatchOf(Stream.generate(this::nextRecord).limit(records).toArray(SimpleRecord[]::new));
+    }
+
+    /** The first batch of an idempotent producer, whose records do not count as acknowledged. */
+    static MemoryRecords firstBatchOf(SimpleRecord... batch) {
         return MemoryRecords.withIdempotentRecords(Compression.NONE, UNASSIGNED_PRODUCER_ID, (short) 0, 0, batch);
     }
 
@@ -116,6 +122,27 @@ final class NumberedTopic {
                     .iterator()
                     .next();
         }
+    }
+
+    /** Sends a batch with acks=all to this broker until the broker acknowledges it. */
+    void sendUntilAcknowledged(int broker, MemoryRecords batch) {
+        Awaitility.await("an acknowledgement by broker " + broker)
+                .atMost(ItCluster.TIMEOUT)
+                .until(() -> send(broker, -1, batch) == Errors.NONE);
+    }
+
+    /** The file of a segment in a broker's first log directory. */
+    Path segment(int broker, long baseOffset) {
+        Path logDir = cluster.local().files().logDir(NodeName.broker(broker), 1);
+        return logDir.resolve(name + "-0").resolve("%020d.log".formatted(baseOffset));
+    }
+
+    /** Deletes the topic, and waits until it is gone. */
+    void delete() throws Exception {
+        try (Admin admin = cluster.admin()) {
+            admin.deleteTopics(List.of(name)).all().get();
+        }
+        cluster.awaitDeleted(name);
     }
 
     /** The partition's state in ZooKeeper. */

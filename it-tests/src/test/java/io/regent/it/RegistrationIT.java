@@ -58,6 +58,10 @@ class RegistrationIT {
             assertThat(cluster.controller()).isEqualTo(controller);
             topic.assertHealsWithoutLoss();
 
+            // A killed broker that shares an ISR would wait for its session.
+            topic.delete();
+            NumberedTopic unshared = new NumberedTopic(cluster, List.of(brokers.getLast()), Map.of());
+            unshared.write(100);
             // The controller is paused first, so that nobody removes a registration.
             cluster.signal(original, Signal.STOP);
             brokers.reversed().forEach(cluster::kill);
@@ -69,7 +73,7 @@ class RegistrationIT {
                         .contains("Replacing " + BrokerZnode.path(broker))
                         .doesNotContain("ZooKeeper session of that process");
             }
-            topic.assertHealsWithoutLoss();
+            unshared.assertHealsWithoutLoss();
         }
     }
 

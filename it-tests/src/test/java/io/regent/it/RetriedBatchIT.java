@@ -6,9 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.Signal;
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,23 +63,18 @@ class RetriedBatchIT {
                 .atMost(ItCluster.TIMEOUT)
                 .until(() -> topic.offerTo(other) == Errors.NONE);
         cluster.kill(other);
-        assertThat(logBytes(other, topic)).as("the log without the batch").isLessThan(logBytes(leader, topic));
+        assertThat(Files.size(topic.segment(other, 0)))
+                .as("the log without the batch")
+                .isLessThan(Files.size(topic.segment(leader, 0)));
         cluster.signal(leader, Signal.CONT);
 
         cluster.awaitState("the first leader again", topic.name(), state -> state.leader() == leader);
-        await("an acknowledged retry")
-                .atMost(ItCluster.TIMEOUT)
-                .until(() -> topic.send(leader, -1, batch) == Errors.NONE);
+        topic.sendUntilAcknowledged(leader, batch);
         assertThat(topic.read()).hasSize(201);
         cluster.kill(leader);
         cluster.startSupervised(leader, other);
 
         topic.assertHealsWithoutLoss();
-    }
-
-    private long logBytes(int broker, NumberedTopic topic) throws IOException {
-        Path logDir = cluster.local().files().logDir(NodeName.broker(broker), 1);
-        return Files.size(logDir.resolve(topic.name() + "-0").resolve("00000000000000000000.log"));
     }
 
     /** An admin client could wait for the paused broker. */

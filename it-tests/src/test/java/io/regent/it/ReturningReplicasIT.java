@@ -7,8 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.node.Signal;
-import io.regent.cli.node.ZooKeeperView;
-import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,7 +70,7 @@ class ReturningReplicasIT {
         cluster.startSupervised(follower);
 
         topics.forEach(topic -> cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader()));
-        await("no leader beyond the wait for replicas")
+        await("no leader beyond the wait for a second replica")
                 .during(RECOVERY_TIMEOUT.multipliedBy(2))
                 .atMost(ItCluster.TIMEOUT)
                 .until(() -> topics.stream().noneMatch(topic -> topic.state().hasLeader()));
@@ -92,7 +90,7 @@ class ReturningReplicasIT {
         cluster.shutDown(controller);
 
         cluster.startSupervised(leader, follower);
-        await("no leader beyond the wait for replicas")
+        await("no leader beyond the wait for a second replica")
                 .during(RECOVERY_TIMEOUT.multipliedBy(2))
                 .atMost(ItCluster.TIMEOUT)
                 .until(() -> !topic.state().hasLeader());
@@ -111,7 +109,7 @@ class ReturningReplicasIT {
             cluster.awaitVerdict(follower, true);
             cluster.kill(leader);
             // A witness that is back within its session would withdraw its report, and so end the verdict.
-            awaitEndOfSession(leader);
+            cluster.awaitEndOfSession(leader);
             cluster.startSupervised(leader);
 
             assertThat(topic.awaitLeader()).isEqualTo(leader);
@@ -122,14 +120,6 @@ class ReturningReplicasIT {
         }
         cluster.startSupervised(follower);
         topic.assertHealsWithoutLoss();
-    }
-
-    private static void awaitEndOfSession(int broker) {
-        try (ZooKeeperView view = cluster.zooKeeper()) {
-            await("the end of the session of broker " + broker)
-                    .atMost(ItCluster.TIMEOUT)
-                    .until(() -> view.client().exists(SilenceZnodes.witnessPath(broker), false) == null);
-        }
     }
 
     private static void advertise(int broker, int port) throws IOException {

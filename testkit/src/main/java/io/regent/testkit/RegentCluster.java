@@ -316,7 +316,8 @@ public final class RegentCluster implements AutoCloseable {
 
     /**
      * Brings a broker back. A killed or stopped broker starts, and a hung broker continues as after SIGCONT. Returns
-     * when all other brokers see it as live.
+     * when all other brokers see it as live. A killed broker that still shares an ISR first waits until its old
+     * ZooKeeper session has ended.
      *
      * @throws IllegalStateException if the broker runs, or cannot start
      */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Brokers of a {@link RegentCluster} that were killed start again on their logs. */
@@ -39,6 +40,21 @@ class KilledBrokersTest {
 
             cluster.start(1);
             cluster.start(2);
+
+            assertThat(write(cluster)).isEqualTo(1);
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void aKilledBrokerThatStillSharesAnIsrIsBackInSyncAfterItsStart() throws Exception {
+        try (RegentCluster cluster = RegentCluster.builder()
+                .brokers(2)
+                .property("min.insync.replicas", "2")
+                .start()) {
+            write(cluster);
+
+            cluster.start(cluster.killController());
 
             assertThat(write(cluster)).isEqualTo(1);
         }

@@ -34,10 +34,8 @@ class OverlappingFailuresIT {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(2);
     private static final int DELETED_RECORDS = 100;
 
-    private static final Map<String, String> SETTINGS = Map.of(
-            "auto.leader.rebalance.enable", "false",
-            "regent.leader.recovery.timeout.ms", Long.toString(RECOVERY_TIMEOUT.toMillis()),
-            "log.initial.task.delay.ms", "0");
+    private static final Map<String, String> SETTINGS =
+            Map.of("auto.leader.rebalance.enable", "false", "log.initial.task.delay.ms", "0");
 
     @AutoClose
     private ItCluster cluster;
@@ -101,10 +99,8 @@ class OverlappingFailuresIT {
             truncate(deleted.segment(broker, 0), flushedBytes);
         }
         cluster.signal(follower, Signal.CONT);
-        // Only a live replica takes part in the comparison, and the pause may have cost this one its session.
-        await("the follower is the controller")
-                .atMost(ItCluster.TIMEOUT)
-                .until(() -> cluster.controller().brokerId() == follower);
+        // Only a live replica takes part in the comparison. The follower is one once it has decided as the controller.
+        cluster.awaitState("no leader", expired.name(), state -> !state.hasLeader());
         cluster.startSupervised(leader, controller);
 
         expired.assertHealsWithoutLoss();
@@ -147,7 +143,13 @@ class OverlappingFailuresIT {
     @Test
     void aNewControllerWaitsForTheKilledFollowerIfTheLeadersLogDirectoryHasFailed() throws Exception {
         // A checkpoint reveals the failed directory long before the follower's session ends.
-        startCluster(Map.of(SESSION, "10000", "log.flush.offset.checkpoint.interval.ms", "500"));
+        startCluster(Map.of(
+                SESSION,
+                "10000",
+                "log.flush.offset.checkpoint.interval.ms",
+                "500",
+                "regent.leader.recovery.timeout.ms",
+                Long.toString(RECOVERY_TIMEOUT.toMillis())));
         NumberedTopic topic = new NumberedTopic(cluster, List.of(leader, follower), TWO_IN_SYNC);
         topic.write(RECORDS);
         Path disk = cluster.local().files().logDir(NodeName.broker(leader), 1);

@@ -52,20 +52,36 @@ class SearchTest {
         assertFindsNothing(setup -> setup.nodes().size() == 4);
     }
 
-    /** Two logs can diverge only if each has a record of its own. */
+    /** Writes multiply the states, and most decisions do not depend on them. */
+    @Tag("thorough")
+    @Test
+    void noThreeFaultsOfThreeIdleReplicasBreakAPromise() throws Exception {
+        Set<Step.Kind> kinds = kinds("KILL,STOP,PAUSE,CUT,FAIL_DIRECTORY,END_SESSION,MOVE_CONTROLLER");
+        assertFindsNothing(
+                setup -> setup.nodes().size() == 3 && setup.replicaCount() == 3 && !setup.unclean(),
+                new Search.Bounds(3, 1, kinds));
+    }
+
+    @Tag("thorough")
+    @Test
+    void noThreeFaultsOfThreeReplicasWithWritesBreakAPromise() throws Exception {
+        Setup regent = new Setup(List.of(REGENT, REGENT, REGENT), 3, 2, false, Setup.Variant.USUAL);
+        assertFindsNothing(regent::equals, new Search.Bounds(3, 2, kinds("KILL,PAUSE,LOSE_TAIL,DELETE_RECORDS")));
+    }
+
+    /** It takes four records for a log to be longer than another without containing it. */
     @Tag("thorough")
     @Test
     void noHistoryOfDivergingLogsBreaksAPromise() throws Exception {
         Setup regent = new Setup(List.of(REGENT, REGENT, REGENT), 2, 1, false, Setup.Variant.USUAL);
-        Set<Step.Kind> kinds = EnumSet.of(Step.Kind.KILL, Step.Kind.ELECT_PREFERRED);
-        assertFindsNothing(regent::equals, new Search.Bounds(4, 3, kinds));
+        assertFindsNothing(regent::equals, new Search.Bounds(3, 4, kinds("KILL,LOSE_TAIL,DELETE_RECORDS")));
     }
 
     @Tag("thorough")
     @Test
     void noHistoryOfMaintenanceInAMixedClusterBreaksAPromise() throws Exception {
         Setup mixed = new Setup(List.of(KAFKA_3_9, REGENT, REGENT), 2, 2, false, Setup.Variant.USUAL);
-        Set<Step.Kind> kinds = EnumSet.of(Step.Kind.STOP, Step.Kind.MOVE_CONTROLLER, Step.Kind.CHANGE_MIN_ISR);
+        Set<Step.Kind> kinds = kinds("STOP,MOVE_CONTROLLER,CHANGE_MIN_ISR");
         assertFindsNothing(mixed::equals, new Search.Bounds(5, 2, kinds));
     }
 
@@ -75,7 +91,7 @@ class SearchTest {
     }
 
     private static void assertFindsNothing(Predicate<Setup> group) throws InterruptedException, ExecutionException {
-        assertFindsNothing(group, new Search.Bounds(FAULTS, RECORDS, kinds()));
+        assertFindsNothing(group, new Search.Bounds(FAULTS, RECORDS, kinds(KINDS)));
     }
 
     private static void assertFindsNothing(Predicate<Setup> group, Search.Bounds bounds)
@@ -99,10 +115,10 @@ class SearchTest {
         return violation;
     }
 
-    private static Set<Step.Kind> kinds() {
-        return KINDS.isEmpty()
+    private static Set<Step.Kind> kinds(String names) {
+        return names.isEmpty()
                 ? EnumSet.allOf(Step.Kind.class)
-                : Stream.of(KINDS.split(",")).map(Step.Kind::valueOf).collect(Collectors.toSet());
+                : Stream.of(names.split(",")).map(Step.Kind::valueOf).collect(Collectors.toSet());
     }
 
     private static Stream<Setup> chosen() {

@@ -108,9 +108,7 @@ final class Transition {
     }
 
     private boolean differsAsPromised(PartitionState kafkas, Replicas expired) {
-        Replicas mayStay = before.isr().stream().anyMatch(present::contains)
-                ? expired.filter(before.isr()::contains)
-                : before.isr();
+        Replicas mayStay = mayStayBeside(kafkas.isr(), expired);
         boolean hasKafkasIsr = after.isr().containsAll(kafkas.isr())
                 && mayStay.containsAll(after.isr().without(kafkas.isr()));
         int choice = kafkas.leader();
@@ -126,6 +124,14 @@ final class Transition {
         return isCrashedOrOutOfSync(choice)
                 && cluster.node(after.leader()).log.containsAndExceeds(cluster.node(choice).log)
                 && mayStay.containsAll(after.isr().without(after.leader()));
+    }
+
+    /** A member that is gone stays only as the last one or if all are gone, never beside a suspected one. */
+    private Replicas mayStayBeside(Replicas kafkasIsr, Replicas expired) {
+        if (before.isr().filter(present::contains).isEmpty()) {
+            return before.isr();
+        }
+        return present.containsAll(kafkasIsr) ? expired.filter(before.isr()::contains) : Replicas.NONE;
     }
 
     private boolean leavesEnoughMembers(int dropped) {

@@ -61,7 +61,7 @@ public final class ElectionRules {
 
     /** Applies rules 1 and 2. If they leave the partition without a leader, {@link #electByLogs} has to follow. */
     void apply(Restarts restarts, RuleOutcomes earlier) {
-        // A mark says "crashed" for as long as the process lives, so it counts only until the partition has a leader.
+        // A mark says "crashed" for as long as the registration lasts, so it counts only while there is no leader.
         Replicas crashed =
                 state.isr().filter(id -> restarts.hasCrashed(id) || (!state.hasLeader() && image.hasCrashMark(id)));
         RuleOutcomes.Input input = new RuleOutcomes.Input(

@@ -154,7 +154,11 @@ final class Peers {
                 rollCall());
     }
 
+    /** Without a suspected broker, the answers decide nothing. */
     RollCall rollCall() {
+        if (suspected().isEmpty()) {
+            return RollCall.NONE;
+        }
         return new RollCall(
                 dead().stream()
                         .filter(dead -> dead.sign() == PeerWatch.Sign.CLOSED_CONNECTIONS)

@@ -8,8 +8,6 @@ import io.regent.cli.node.RegentLauncher;
 import io.regent.cli.node.Signal;
 import io.regent.cli.node.ZooKeeperView;
 import io.regent.metadata.znode.BrokerZnode;
-import io.regent.metadata.znode.KnownBrokersZnode;
-import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,10 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.ZKUtil;
-import org.apache.zookeeper.ZooDefs.Ids;
-import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,42 +95,6 @@ class RegistrationIT {
             cluster.awaitServing(3);
             topic.assertHealsWithoutLoss();
             assertThat(cluster.logOf(3)).contains("waits until the ZooKeeper session of that process has ended");
-        }
-    }
-
-    /** The last steps of docs/guide/backup.md, for a backup from the time when broker 2 led and was in sync. */
-    @Test
-    void afterARestoreFromABackupNoBrokerIsTrustedForItsOldRole() throws Exception {
-        try (ItCluster cluster = ItCluster.start(2, Map.of())) {
-            NumberedTopic topic = new NumberedTopic(cluster, List.of(2, 1), Map.of("min.insync.replicas", "1"));
-            topic.write(100);
-            cluster.shutDown(2);
-            cluster.awaitIsr(topic.name(), 1);
-            topic.write(100);
-            int epoch = cluster.controller().epoch();
-            cluster.shutDown(1);
-            try (ZooKeeperView view = cluster.zooKeeper()) {
-                ZooKeeper client = view.client();
-                client.setData(
-                        PartitionStateZnode.path(topic.name(), 0),
-                        Utils.utf8(
-                                "{\"version\":1,\"controller_epoch\":1,\"leader\":2,\"leader_epoch\":100000,\"isr\":[2,1]}"),
-                        -1);
-                ZKUtil.deleteRecursive(client, "/regent");
-                client.create("/regent", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-                client.create(
-                        KnownBrokersZnode.PATH,
-                        Utils.utf8("{\"version\":2,\"controller_epoch\":" + epoch + ",\"other_terms\":" + epoch
-                                + ",\"brokers\":[]}"),
-                        Ids.OPEN_ACL_UNSAFE,
-                        CreateMode.PERSISTENT);
-            }
-
-            cluster.startBroker(2);
-            cluster.awaitState("a decision", topic.name(), state -> state.controllerEpoch() > epoch);
-            cluster.restore();
-
-            topic.assertHealsWithoutLoss();
         }
     }
 

@@ -35,6 +35,9 @@ final class Cluster {
     /** The records that were acknowledged with acks=all or read, as bits by number. */
     private int committed;
 
+    /** The records that a client or retention has deleted, as bits by number. */
+    private int deleted;
+
     /** Whether a log was damaged or an election was unclean, so that the history may lose records. */
     private boolean mayLoseRecords;
 
@@ -62,6 +65,7 @@ final class Cluster {
         this.lastZxid = other.lastZxid;
         this.stepCount = other.stepCount;
         this.committed = other.committed;
+        this.deleted = other.deleted;
         this.mayLoseRecords = other.mayLoseRecords;
     }
 
@@ -255,7 +259,7 @@ final class Cluster {
             nodes.forEach(this::commit);
             // Followers truncate what the leader lacks, so it is lost from the moment at which that broker leads.
             leader().ifPresent(leader -> Property.KEEPS_COMMITTED_RECORDS.require(
-                    mayLoseRecords || (committed & ~leader.log.records()) == 0, this));
+                    mayLoseRecords || (committed & ~deleted & ~leader.log.records()) == 0, this));
             changed |= expandIsr();
         }
     }
@@ -354,6 +358,7 @@ final class Cluster {
     }
 
     private void deleteRecords(Node leader) {
+        deleted |= belowHighWatermark(leader);
         int offset = Integer.bitCount(belowHighWatermark(leader));
         for (Node node : nodes) {
             if (node == leader || (follows(node, leader) && node.log.isPrefixOf(leader.log))) {
@@ -458,6 +463,7 @@ final class Cluster {
                 .add(minIsr)
                 .add(mayLoseRecords ? -1 : committed)
                 .add(recordCount());
+        print.add(mayLoseRecords ? 0 : deleted);
         BitSet epochs = new BitSet();
         epochs.set(state().leaderEpoch());
         if (mayWrite) {

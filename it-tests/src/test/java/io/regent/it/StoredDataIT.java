@@ -120,15 +120,25 @@ class StoredDataIT {
 
     @Tag("thorough")
     @Test
-    void thePlanMarksClaimsLoginsAndTransactionsOfTheThirdReleaseHold() throws Exception {
+    void thePlanMarksLoginsAndTransactionsOfTheThirdReleaseHoldAndItsClaimsAreDeleted() throws Exception {
         unpack("0f2d4b70");
         try (StoredNodes nodes = new StoredNodes(directory)) {
             StoredOperations operations = new StoredOperations(nodes);
+            assertThat(nodes.claims()).contains("claimed@0");
             operations.start(1);
             new StoredTransactions(nodes).verify();
             new StoredLogins(nodes).verify();
             operations.verify();
             operations.verifyPlanFile();
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void theClaimsOfTheFourthReleaseAreDeletedAndTheIsrAloneDecides() throws Exception {
+        unpack("45b56388");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            new StoredClaims(nodes).verify();
         }
     }
 }

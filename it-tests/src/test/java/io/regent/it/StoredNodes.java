@@ -1,5 +1,9 @@
 package io.regent.it;
 
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.testing.TestPorts;
@@ -21,6 +25,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.zookeeper.ZooKeeper;
 
 /**
  * ZooKeeper and brokers in this JVM, whose data is in one directory. The class uses only promised classes of Regent, so it runs both with the
@@ -71,6 +76,27 @@ final class StoredNodes implements AutoCloseable {
 
     String zooKeeper() {
         return zooKeeper.getConnectString();
+    }
+
+    JsonNode znode(String path) throws Exception {
+        try (ZooKeeper client = connect()) {
+            return new ObjectMapper().readTree(client.getData(path, false, null));
+        }
+    }
+
+    /** The names of the znodes in which earlier releases stored their claims. */
+    List<String> claims() throws Exception {
+        try (ZooKeeper client = connect()) {
+            return client.getChildren("/regent/eligible", false);
+        }
+    }
+
+    void awaitNoClaims() {
+        await().atMost(TIMEOUT).until(this::claims, List::isEmpty);
+    }
+
+    private ZooKeeper connect() throws IOException {
+        return new ZooKeeper(zooKeeper(), 30_000, event -> {});
     }
 
     void start(int id, Map<String, String> overrides) {

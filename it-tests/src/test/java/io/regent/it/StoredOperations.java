@@ -24,7 +24,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.zookeeper.ZooKeeper;
 
 /**
  * Three brokers that were stopped in the middle of their work, and a check that they continue it. A plan moves a topic from the drained broker
@@ -116,9 +115,13 @@ record StoredOperations(StoredNodes nodes) {
         assertThat(plan().get("phase").asText()).isEqualTo("running");
         assertThat(throttles()).contains("follower.replication.throttled.rate=10000");
 
+        nodes.awaitNoClaims();
+        // Broker 2 was stopped cleanly after its crash, and claims are not read. So it would lead with its empty log,
+        // as under Kafka. This is the remedy for an upgrade that begins while a partition has no leader.
+        Files.delete(nodes.file("broker-2/.kafka_cleanshutdown"));
         start(2);
         verifyThatThePlanEnds();
-        assertThat(znode("/brokers/topics/claimed/partitions/0/state")
+        assertThat(nodes.znode("/brokers/topics/claimed/partitions/0/state")
                         .get("leader")
                         .asInt())
                 .as("the leader while only the emptied replica is live")
@@ -136,7 +139,7 @@ record StoredOperations(StoredNodes nodes) {
                 .until(this::plan, plan -> plan.get("state").asText().equals("finished"));
         assertThat(plan().at("/moves/done").asInt()).isEqualTo(3);
         assertThat(throttles()).containsExactly(FOREIGN_RATE);
-        assertThat(znode("/brokers/topics/" + MOVED).get("partitions"))
+        assertThat(nodes.znode("/brokers/topics/" + MOVED).get("partitions"))
                 .map(JsonNode::toString)
                 .containsOnly("[1]");
         for (int partition = 0; partition < 3; partition++) {
@@ -154,7 +157,7 @@ record StoredOperations(StoredNodes nodes) {
                     .all()
                     .get();
         }
-        assertThat(znode("/brokers/topics/later").get("partitions"))
+        assertThat(nodes.znode("/brokers/topics/later").get("partitions"))
                 .map(JsonNode::toString)
                 .hasSize(3)
                 .doesNotContain("[2]");
@@ -171,18 +174,12 @@ record StoredOperations(StoredNodes nodes) {
     private List<String> throttles() throws Exception {
         List<String> throttles = new ArrayList<>();
         for (String entity : List.of("topics/" + MOVED, "brokers/1", "brokers/2")) {
-            znode("/config/" + entity).get("config").properties().stream()
+            nodes.znode("/config/" + entity).get("config").properties().stream()
                     .filter(setting -> setting.getKey().contains("throttled"))
                     .forEach(setting -> throttles.add(
                             setting.getKey() + "=" + setting.getValue().asText()));
         }
         return throttles;
-    }
-
-    private JsonNode znode(String path) throws Exception {
-        try (ZooKeeper client = new ZooKeeper(nodes.zooKeeper(), 30_000, event -> {})) {
-            return new ObjectMapper().readTree(client.getData(path, false, null));
-        }
     }
 
     private JsonNode plan() throws IOException {

@@ -42,7 +42,7 @@ final class OpenRequests {
         SimProcess process = to.process();
         return isAnswered -> world.clock()
                 .after(
-                        isAnswered || process.isDead() ? IN_FLIGHT_MS : RecordChecks.UNSEEN_MS,
+                        isAnswered || process.isDead() ? IN_FLIGHT_MS : SimController.UNSEEN_MS,
                         () -> open.remove(entry));
     }
 

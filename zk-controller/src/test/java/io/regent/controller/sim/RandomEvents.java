@@ -228,7 +228,7 @@ final class RandomEvents {
     private void elect() {
         boolean unclean = world.isUncleanAllowed() && clock.oneIn(2);
         if (unclean) {
-            world.recordChecks().uncleanElectionsWereRequested();
+            world.electionChecks().uncleanElectionsWereRequested();
         }
         request(new ControllerRequests.ElectLeaders(
                 unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED, Optional.empty()));
@@ -330,7 +330,6 @@ final class RandomEvents {
                     clock.oneIn(2) ? Integer.MAX_VALUE : world.safetyChecks().controllerEpoch() + 1 + clock.chance(20);
             world.trace().add("node " + node.id() + " is sent a request of controller epoch " + epoch);
             node.broker().receiveForgedEpoch(epoch);
-            world.recordChecks().copiesWereLost();
         }
     }
 

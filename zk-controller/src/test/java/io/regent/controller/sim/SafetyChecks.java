@@ -42,9 +42,10 @@ final class SafetyChecks {
     private final Map<Replica, Set<PartitionState>> history = new HashMap<>();
     private final Map<PartitionId, Set<Replicas>> requestedTargets = new HashMap<>();
     private final Set<PartitionId> cancelled = new HashSet<>();
-    private final Map<Replica, Set<Integer>> requestedIsrMembers = new HashMap<>();
+    private final Map<Version, Set<Replicas>> requestedIsrs = new HashMap<>();
     private final Set<String> requestedDeletions = new HashSet<>();
     private final Set<String> unreadable = new HashSet<>();
+    private final Set<String> everUnreadablePaths = new HashSet<>();
     private final Set<TopicId> unknowable = new HashSet<>();
     /** By partition, the brokers that had a replica, and the transaction that moved it away. */
     private final Map<Replica, Map<Integer, Long>> moved = new HashMap<>();
@@ -67,12 +68,14 @@ final class SafetyChecks {
     private long termSession;
     private long wonIn;
 
-    /** A partition by topic id, or one leader epoch of it. */
-    private record Replica(TopicId topic, int partition, int leaderEpoch) {
-        static Replica of(TopicId topic, int partition) {
-            return new Replica(topic, partition, -1);
-        }
-    }
+    /** A partition by topic id. */
+    private record Replica(TopicId topic, int partition) {}
+
+    /** One state of a partition. */
+    private record Version(TopicId topic, int partition, int partitionEpoch) {}
+
+    /** One state of a partition has replaced another. */
+    record Transition(PartitionId partition, PartitionState before, PartitionState after) {}
 
     SafetyChecks(Consumer<String> onViolation) {
         this.onViolation = onViolation;
@@ -132,7 +135,7 @@ final class SafetyChecks {
     boolean isForgotten(int broker, Uuid topic, PartitionId partition) {
         TopicId id = new TopicId(topic.getMostSignificantBits(), topic.getLeastSignificantBits());
         return !idOf(partition.topic()).equals(id)
-                && moved.getOrDefault(Replica.of(id, partition.partition()), Map.of())
+                && moved.getOrDefault(new Replica(id, partition.partition()), Map.of())
                         .containsKey(broker);
     }
 
@@ -146,7 +149,7 @@ final class SafetyChecks {
         if (!idOf(partition.topic()).equals(id) || state == null || !state.hasLeader() || state.leader() == broker) {
             return false;
         }
-        long movedIn = moved.getOrDefault(Replica.of(id, partition.partition()), Map.of())
+        long movedIn = moved.getOrDefault(new Replica(id, partition.partition()), Map.of())
                 .getOrDefault(broker, -1L);
         boolean holds = topics.get(partition.topic())
                 .assignments()[partition.partition()]
@@ -193,10 +196,10 @@ final class SafetyChecks {
     }
 
     /** A leader has requested this ISR. */
-    void isrRequested(TopicId topic, int partition, int leaderEpoch, Replicas isr) {
-        Set<Integer> members =
-                requestedIsrMembers.computeIfAbsent(new Replica(topic, partition, leaderEpoch), any -> new HashSet<>());
-        isr.stream().forEach(members::add);
+    void isrRequested(TopicId topic, int partition, int partitionEpoch, Replicas isr) {
+        requestedIsrs
+                .computeIfAbsent(new Version(topic, partition, partitionEpoch), any -> new HashSet<>())
+                .add(isr);
     }
 
     /** A response confirmed the creation of this topic. */
@@ -213,7 +216,7 @@ final class SafetyChecks {
     void stateIsAnswered(TopicRef named, int partition, PartitionState state) {
         TopicId topic = named.isById() ? named.id() : idOf(named.name());
         check(
-                history.getOrDefault(Replica.of(topic, partition), Set.of()).contains(state),
+                history.getOrDefault(new Replica(topic, partition), Set.of()).contains(state),
                 "a response had a state of {}-{} that never was in ZooKeeper: {}",
                 topic,
                 partition,
@@ -228,7 +231,7 @@ final class SafetyChecks {
                 "broker {} accepts controller epoch {}, which no controller has",
                 broker,
                 controllerEpoch);
-        boolean wasDurable = history.getOrDefault(Replica.of(id, received.partitionIndex()), Set.of()).stream()
+        boolean wasDurable = history.getOrDefault(new Replica(id, received.partitionIndex()), Set.of()).stream()
                 .anyMatch(state -> state.version() == received.partitionEpoch()
                         && state.leaderEpoch() == received.leaderEpoch()
                         && state.leader() == received.leader()
@@ -242,6 +245,12 @@ final class SafetyChecks {
                 .filter(topic -> partition.partition() < topic.assignments().length
                         && topic.assignments()[partition.partition()].target().contains(broker))
                 .isPresent();
+    }
+
+    /** Whether the znode of this partition's topic or state has ever held garbage. */
+    boolean wasUnreadable(PartitionId partition) {
+        return everUnreadablePaths.contains(TopicZnode.path(partition.topic()))
+                || everUnreadablePaths.contains(PartitionStateZnode.path(partition));
     }
 
     boolean wasRemovedByHand(String topic) {
@@ -271,12 +280,10 @@ final class SafetyChecks {
                 .orElse(Assignment.NONE);
     }
 
-    /** Whether the leader of this state has requested an ISR with this broker. */
-    boolean wasRequestedForIsr(PartitionId partition, PartitionState state, int broker) {
-        return requestedIsrMembers
-                .getOrDefault(
-                        new Replica(idOf(partition.topic()), partition.partition(), state.leaderEpoch()), Set.of())
-                .contains(broker);
+    /** The ISRs that the leader has requested in place of this state. */
+    Set<Replicas> requestedIsrs(PartitionId partition, PartitionState state) {
+        return requestedIsrs.getOrDefault(
+                new Version(idOf(partition.topic()), partition.partition(), state.version()), Set.of());
     }
 
     /** A transaction was committed. */
@@ -306,6 +313,7 @@ final class SafetyChecks {
                 try {
                     underTopics(txn, change, byHand, touched);
                 } catch (BadZnodeException e) {
+                    everUnreadablePaths.add(change.path());
                     check(byHand, "{}", e.getMessage());
                 }
             } else if (change.path().startsWith(DeleteTopicsZnode.PARENT + "/")) {
@@ -384,10 +392,26 @@ final class SafetyChecks {
     }
 
     /** The partition whose state is in this znode, if it is a state znode. */
-    Optional<PartitionId> stateAt(String path) {
+    private Optional<PartitionId> stateAt(String path) {
         return path.startsWith(TOPICS) && path.endsWith(STATE)
                 ? Optional.of(partitionAt(path.substring(TOPICS.length()))).filter(states::containsKey)
                 : Optional.empty();
+    }
+
+    /** The states before and after a change by a controller or a leader, if it has overwritten a state. */
+    Optional<Transition> transition(SimTree.Change change) {
+        return stateAt(change.path())
+                .filter(partition -> change.isOfData())
+                .map(partition -> new Transition(
+                        partition, decode(partition, change.before()), decode(partition, change.after())));
+    }
+
+    private static PartitionState decode(PartitionId partition, SimTree.Node znode) {
+        try {
+            return PartitionStateZnode.decode(partition, znode.data(), znode.version());
+        } catch (BadZnodeException e) {
+            throw new AssertionError("a controller has overwritten a state that it cannot read", e);
+        }
     }
 
     private void topicChanged(long zxid, String name, SimTree.Change change, boolean byHand, List<PartitionId> touched)
@@ -418,7 +442,8 @@ final class SafetyChecks {
         for (int number = 0; number < after.assignments().length; number++) {
             touched.add(new PartitionId(name, number));
             if (before != null && number < before.assignments().length) {
-                Map<Integer, Long> gone = moved.computeIfAbsent(Replica.of(after.id(), number), any -> new HashMap<>());
+                Map<Integer, Long> gone =
+                        moved.computeIfAbsent(new Replica(after.id(), number), any -> new HashMap<>());
                 before.assignments()[number].replicas().stream().forEach(broker -> gone.put(broker, zxid));
             }
             if (isComparable && number < before.assignments().length) {
@@ -496,7 +521,7 @@ final class SafetyChecks {
     }
 
     private void isDurable(TopicId topic, PartitionId partition, PartitionState state) {
-        history.computeIfAbsent(Replica.of(topic, partition.partition()), any -> new HashSet<>())
+        history.computeIfAbsent(new Replica(topic, partition.partition()), any -> new HashSet<>())
                 .add(state);
     }
 

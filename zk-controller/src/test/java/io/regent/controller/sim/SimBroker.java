@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -68,7 +69,6 @@ final class SimBroker {
     private int controller = NOBODY;
     private int controllerEpoch;
     private boolean hasReceivedLeaderAndIsr;
-    private boolean wasForged;
 
     /** A replica on this broker: it leads, follows, or waits for a LeaderAndIsr with a live leader. */
     static final class Replica {
@@ -129,14 +129,19 @@ final class SimBroker {
     /** Where the replica's log ends below this offset; empty until a LeaderAndIsr has named it. */
     Optional<LogEnd> logEnd(PartitionId partition, long limit) {
         Optional<LogEnd> end = Optional.ofNullable(replicas.get(partition)).map(replica -> replica.log.end(limit));
+        if (end.isPresent()) {
+            world.electionChecks().queried(partition, node.id(), replicas.get(partition).log);
+        }
         if (!node.denies(Mistake.NO_DESCRIBE) && !node.denies(Mistake.NO_READ)) {
             return end;
         }
-        world.recordChecks().queryWasRefused(partition);
         world.counters().reach(Situation.QUERY_DENIED);
         return node.denies(Mistake.NO_DESCRIBE)
                 ? Optional.of(LogEnd.DENIED)
-                : end.map(known -> known.offset() == 0 ? known : new LogEnd(LogEnd.EPOCH_NOT_REPORTED, known.offset()));
+                : end.map(known -> known.offset() == 0
+                        ? known
+                        : new LogEnd(
+                                LogEnd.EPOCH_NOT_REPORTED, known.offset(), OptionalLong.empty(), known.startOffset()));
     }
 
     /** What the broker reports as its static {@code min.insync.replicas}. */
@@ -162,12 +167,7 @@ final class SimBroker {
     void receiveForgedEpoch(int forgedEpoch) {
         if (node.role().isKafka()) {
             controllerEpoch = Math.max(controllerEpoch, forgedEpoch);
-            wasForged = true;
         }
-    }
-
-    boolean wasForged() {
-        return wasForged;
     }
 
     AbstractResponse handle(AbstractRequest request) {
@@ -303,8 +303,8 @@ final class SimBroker {
     }
 
     /**
-     * Kafka's brokers do not follow a leader that is not among the live brokers of their metadata; the replica stays as it
-     * is.
+     * Kafka's brokers ignore a state whose leader is not among the live brokers of their metadata, and so also a state
+     * without a leader. The replica stays as it is: a leader continues to lead.
      */
     private boolean canFollow(int leader) {
         return !node.role().isKafka() || liveBrokers.contains(leader);

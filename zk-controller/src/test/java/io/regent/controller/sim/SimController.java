@@ -15,6 +15,8 @@ import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.znode.RegentNodeZnodes;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +36,14 @@ final class SimController {
     /** Longer than most simulated nodes stay away, and shorter than some do. */
     static final long RECOVERY_TIMEOUT_MS = 20_000;
 
+    /** The longest time for which a controller may not have seen a change: it may be paused, or without ZooKeeper. */
+    static final long UNSEEN_MS = 30_000;
+
+    /** A node that runs and is connected acts on a change within this time, also if its server lags or is silent. */
+    private static final long REACTION_MS = 4_000;
+
+    private static final long SAMPLE_MS = 250;
+
     private final SimWorld world;
     private final SimNode node;
     private final SimProcess process;
@@ -44,6 +54,10 @@ final class SimController {
     private final ControllerMetrics metrics = new ControllerMetrics();
     private final ControllerLoop loop;
     private final SimPeers peers;
+
+    /** The latest times at which the node was running and connected. Together they cover {@link #REACTION_MS}. */
+    private final Deque<Long> connectedMs = new ArrayDeque<>();
+
     private boolean turnScheduled;
 
     SimController(SimWorld world, SimNode node, BrokerRegistrar registrar, BrokerRegistration registration) {
@@ -51,6 +65,7 @@ final class SimController {
         this.node = node;
         this.process = node.process();
         this.session = node.session();
+        connectedMs.add(world.clock().nowMs());
         this.peers = new SimPeers(world, node);
         this.preferred = new BrokerRegistrar(session, RegentNodeZnodes.PREFERRED, epoch -> {});
         this.store = new ZkStore(session, node.id(), registrar::isRegistered, world::nextTopicId);
@@ -88,7 +103,27 @@ final class SimController {
         return loop;
     }
 
+    SimPeers peers() {
+        return peers;
+    }
+
+    /** What this controller writes now takes account of all that happened before this time. */
+    long informedUntilMs() {
+        return connectedMs.getFirst();
+    }
+
+    private void sampleConnection() {
+        if (session.isConnected()) {
+            connectedMs.add(world.clock().nowMs());
+        }
+        if (connectedMs.size() > REACTION_MS / SAMPLE_MS) {
+            connectedMs.removeFirst();
+        }
+        process.after(SAMPLE_MS, this::sampleConnection);
+    }
+
     void start(BrokerRegistration registration) {
+        sampleConnection();
         if (node.role().isPreferred()) {
             var unused = preferred.register(registration);
         }
@@ -182,6 +217,9 @@ final class SimController {
         process.run(() -> {
             if (sighting instanceof PeerWatch.Dead dead) {
                 world.brokerSafetyChecks().reportedDead(dead.brokerEpoch());
+                world.suspicions().reported(peers, dead);
+            } else if (sighting instanceof PeerWatch.Revived revived) {
+                world.suspicions().revoked(peers, revived.brokerId());
             }
             peers.report(sighting);
         });

@@ -3,6 +3,7 @@ package io.regent.controller.sim;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.LogQuestion;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -12,15 +13,43 @@ import java.util.OptionalLong;
  */
 final class SimLog {
 
+    /** Stands for a record below the log start, and matches any record. */
+    private static final int DELETED = -1;
+
+    /** By offset. Those below the log start stay in the list, but are neither reported nor compared. */
     private final List<Integer> records = new ArrayList<>();
 
     /** The leader epoch of each record. */
     private final List<Integer> epochs = new ArrayList<>();
 
     private int flushed;
+    private int start;
 
     List<Integer> records() {
         return records;
+    }
+
+    /** The records by offset, with a placeholder for each deleted one. */
+    List<Integer> retained() {
+        List<Integer> retained = new ArrayList<>(records);
+        Collections.fill(retained.subList(0, start), DELETED);
+        return retained;
+    }
+
+    /** Moves the log start to the log end. */
+    void deleteAll() {
+        start = records.size();
+    }
+
+    SimLog copy() {
+        SimLog copy = new SimLog();
+        copy.follow(this);
+        return copy;
+    }
+
+    /** Whether this log contains the other one, and more. */
+    boolean hasMoreThan(SimLog other) {
+        return records.size() > other.records.size() && sameAs(other.retained()) == other.records.size();
     }
 
     void append(int record, int leaderEpoch) {
@@ -35,10 +64,11 @@ final class SimLog {
     /** Where the log ends if the records from this offset on are left out. */
     LogEnd end(long limit) {
         int offset = (int) Math.min(records.size(), limit);
-        OptionalLong checksum = offset == 0 || limit == LogQuestion.NO_LIMIT
+        OptionalLong checksum = offset <= start || limit == LogQuestion.NO_LIMIT
                 ? OptionalLong.empty()
                 : OptionalLong.of(records.get(offset - 1));
-        return new LogEnd(offset == 0 ? -1 : epochs.get(offset - 1), offset, checksum);
+        return new LogEnd(offset <= start ? LogEnd.NO_EPOCH : epochs.get(offset - 1), offset, checksum)
+                .startingAt(start);
     }
 
     /** Copies the leader's log. A record that the leader has in another epoch is truncated too: it was retried there. */
@@ -50,6 +80,7 @@ final class SimLog {
         truncateTo(same);
         epochs.addAll(leader.epochs.subList(records.size(), leader.records.size()));
         records.addAll(leader.records.subList(records.size(), leader.records.size()));
+        start = Math.max(start, leader.start);
     }
 
     private boolean hasSameEntry(SimLog other, int offset) {
@@ -61,7 +92,9 @@ final class SimLog {
     int sameAs(List<Integer> others) {
         int same = 0;
         while (same < Math.min(records.size(), others.size())
-                && records.get(same).equals(others.get(same))) {
+                && (same < start
+                        || others.get(same) == DELETED
+                        || records.get(same).equals(others.get(same)))) {
             same++;
         }
         return same;
@@ -71,6 +104,7 @@ final class SimLog {
         records.subList(size, records.size()).clear();
         epochs.subList(size, epochs.size()).clear();
         flushed = Math.min(flushed, size);
+        start = Math.min(start, size);
     }
 
     void flush() {
@@ -79,6 +113,6 @@ final class SimLog {
 
     /** The machine fails. */
     void loseUnflushed() {
-        truncateTo(flushed);
+        truncateTo(Math.max(start, flushed));
     }
 }

@@ -12,6 +12,8 @@ import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.WriteFence;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.RegistrationMark;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.LogDirEventZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
@@ -67,6 +69,16 @@ final class SimNode {
 
     private boolean stopping;
     private long registeredSession;
+
+    /** When the session of the last registration ended. */
+    private long sessionEndedMs = Long.MAX_VALUE;
+
+    private long registeredIn;
+    private long registeredAfterCrashIn;
+
+    /** Until when a process ran that had not started from a clean shutdown. Only Regent's brokers report that. */
+    private long crashMarkUntilMs = Long.MIN_VALUE;
+
     /** Changes with the addresses that the broker advertises. */
     private int addresses;
 
@@ -183,6 +195,10 @@ final class SimNode {
         return simController.orElseThrow().loop();
     }
 
+    Optional<SimController> regentController() {
+        return simController;
+    }
+
     /** Whether this node runs Regent's controller. */
     boolean runsController() {
         return simController.isPresent();
@@ -195,6 +211,13 @@ final class SimNode {
 
     SimDisk disk() {
         return disk;
+    }
+
+    /** The log of this partition, unless its directory has failed or it belongs to an earlier topic. */
+    Optional<SimLog> usableLog(PartitionId partition) {
+        return Optional.ofNullable(disk.stored().get(partition))
+                .filter(stored -> !stored.isFailed() && world.safetyChecks().isOf(partition, stored.topicId()))
+                .map(SimDisk.Stored::log);
     }
 
     long brokerEpoch() {
@@ -262,8 +285,12 @@ final class SimNode {
         simController = Optional.of(mine);
         session.open();
         SimProcess current = process;
+        RegistrationMark mark = disk.open();
+        crashMarkUntilMs = mark.previousEpoch() == RegistrationMark.UNCLEAN
+                ? Long.MAX_VALUE
+                : Math.min(crashMarkUntilMs, world.clock().nowMs());
         var unused = registrar
-                .register(registration().withMark(disk.open()))
+                .register(registration().withMark(mark))
                 .whenComplete((epoch, failure) ->
                         current.after(0, failure == null ? () -> mine.start(registration()) : this::exit));
     }
@@ -303,7 +330,6 @@ final class SimNode {
     /** A log directory fails under some of the replicas; the broker notifies the controller as soon as it can. */
     void failLogDirectory(int remainder) {
         broker.failLogDirectory(remainder);
-        world.recordChecks().copiesWereLost();
         notifyController(LogDirEventZnode.SEQUENCE_PATH, LogDirEventZnode.encode(id));
     }
 
@@ -338,11 +364,6 @@ final class SimNode {
      */
     boolean ignoresControllers() {
         return broker.controllerEpoch() > world.safetyChecks().controllerEpoch();
-    }
-
-    /** Whether it ignores all controllers because of a forged request, and so cannot say where its logs end. */
-    boolean hasForgedEpoch() {
-        return broker.wasForged() && ignoresControllers();
     }
 
     String registrationPath() {
@@ -395,11 +416,43 @@ final class SimNode {
 
     /** Whether it has been stopping, or without a session or a process of its registration, at any time since then. */
     boolean wasGoneSince(long sinceMs) {
-        return stopping || goneMs >= sinceMs || !world.zooKeeper().isAlive(registeredSession);
+        boolean isUnregistered = role.isKafka()
+                && world.zooKeeper().agreed().get(registrationPath()).isEmpty();
+        return stopping
+                || isUnregistered
+                || goneMs >= sinceMs
+                || !world.zooKeeper().isAlive(registeredSession);
     }
 
-    /** A registration of this node was created by this session. */
-    void registeredBy(long sessionId) {
+    boolean hasHadNoSessionSince(long sinceMs) {
+        return sessionEndedMs < sinceMs;
+    }
+
+    boolean hadCrashMarkSince(long sinceMs) {
+        return crashMarkUntilMs >= sinceMs;
+    }
+
+    /** The transaction of the last registration. */
+    long registeredIn() {
+        return registeredIn;
+    }
+
+    /** The transaction of the last registration by a starting broker that could not show a clean shutdown. */
+    long registeredAfterCrashIn() {
+        return registeredAfterCrashIn;
+    }
+
+    void registeredSessionEnded() {
+        sessionEndedMs = world.clock().nowMs();
+    }
+
+    /** A registration of this node was created by this session, in this transaction. */
+    void registeredBy(long sessionId, long zxid) {
+        sessionEndedMs = Long.MAX_VALUE;
+        registeredIn = zxid;
+        if (hasSession(sessionId) && brokerEpoch() < 0 && (role.isKafka() || crashMarkUntilMs == Long.MAX_VALUE)) {
+            registeredAfterCrashIn = zxid;
+        }
         if (registeredSession != sessionId && registeredSession != 0) {
             markGone();
         }

@@ -57,6 +57,9 @@ final class SimPeers implements PeerWatch {
         Map<Integer, Long> before = Map.copyOf(watched);
         watched.clear();
         peers.forEach(peer -> watched.put(peer.id(), peer.epoch()));
+        before.keySet().stream()
+                .filter(id -> !watched.containsKey(id))
+                .forEach(id -> world.suspicions().revoked(this, id));
         watched.forEach((id, epoch) -> {
             if (rollCall > 0 && !epoch.equals(before.get(id))) {
                 call(new Answered(id, epoch, rollCall));
@@ -70,7 +73,7 @@ final class SimPeers implements PeerWatch {
         watched.forEach((id, epoch) -> call(new Answered(id, epoch, number)));
     }
 
-    /** Sends heartbeats until the answer arrives. It may arrive after a later roll call, or after its sender's death. */
+    /** Sends heartbeats until the answer arrives. That may be after a later roll call, or its sender's death. */
     private void call(Answered awaited) {
         int id = awaited.brokerId();
         boolean isCurrent = awaited.number() == rollCall && watchedEpoch(id).equals(Optional.of(awaited.brokerEpoch()));

@@ -33,6 +33,9 @@ final class SimReplication {
     /** After how many checks, on average, the operating system flushes a log. */
     private static final int FLUSHED_ONE_IN = 8;
 
+    /** After how many commits, on average, retention or DeleteRecords deletes all committed records. */
+    private static final int DELETED_ONE_IN = 20;
+
     /** A leader that writes its ISRs itself collects the changes for a while before it notifies the controller. */
     private static final int LATEST_NOTIFICATION_MS = 7_500;
 
@@ -96,6 +99,10 @@ final class SimReplication {
         if (rises && replica.highWatermark < replica.log.records().size()) {
             replica.highWatermark = replica.log.records().size();
             world.recordChecks().committed(partition, node.id(), replica);
+            if (world.clock().oneIn(DELETED_ONE_IN)) {
+                replica.log.deleteAll();
+                world.recordChecks().committed(partition, node.id(), replica);
+            }
             if (!hasMinIsr) {
                 world.counters().reach(Situation.READ_BELOW_MIN_ISR);
             }
@@ -152,7 +159,7 @@ final class SimReplication {
         }
         TopicId topic =
                 new TopicId(replica.topicId.getMostSignificantBits(), replica.topicId.getLeastSignificantBits());
-        world.safetyChecks().isrRequested(topic, partition.partition(), replica.leaderEpoch, replica.requestedIsr);
+        world.safetyChecks().isrRequested(topic, partition.partition(), replica.partitionEpoch, replica.requestedIsr);
         PartitionChange change = new PartitionChange(
                 usesVersion0() ? TopicRef.of(partition.topic()) : TopicRef.of(topic),
                 partition.partition(),

@@ -8,7 +8,9 @@ import io.regent.controller.loop.Candidacy;
 import io.regent.controller.search.BrokerRules;
 import io.regent.controller.zk.registry.ClusterZnodes;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
@@ -49,6 +51,8 @@ final class SimWorld implements AutoCloseable {
     private final SafetyChecks safetyChecks;
     private final BrokerSafetyChecks brokerSafetyChecks;
     private final RecordChecks recordChecks;
+    private final ElectionChecks electionChecks;
+    private final Suspicions suspicions;
     private final int minIsr;
     private final SimCounters counters = new SimCounters(this);
     private final SimHeartbeats heartbeats;
@@ -109,12 +113,16 @@ final class SimWorld implements AutoCloseable {
         this.brokerSafetyChecks = new BrokerSafetyChecks(safetyChecks, clock, this::violate);
         this.zooKeeper = new SimZooKeeper(clock);
         this.recordChecks = new RecordChecks(this);
+        this.electionChecks = new ElectionChecks(this);
+        this.suspicions = new Suspicions(clock);
         this.moveChecks = new MoveChecks(this);
         this.network = new SimNetwork(clock);
         zooKeeper.observe(this::traceTxn);
         zooKeeper.observe(safetyChecks::agreed);
         zooKeeper.observe(this::noteRegistrations);
         zooKeeper.observeEnds(this::sessionEnded);
+        zooKeeper.observe(suspicions::agreed);
+        zooKeeper.observe(electionChecks::agreed);
         zooKeeper.observe(recordChecks::agreed);
         zooKeeper.observe(counters::agreed);
         zooKeeper.observe(throttleChecks::agreed);
@@ -225,6 +233,22 @@ final class SimWorld implements AutoCloseable {
         return recordChecks;
     }
 
+    ElectionChecks electionChecks() {
+        return electionChecks;
+    }
+
+    Suspicions suspicions() {
+        return suspicions;
+    }
+
+    /**
+     * Whether an allowed unclean election may have chosen this state's leader from outside the ISR. The state shows that
+     * only if the controller knows that all brokers have Kafka 3.2 or newer.
+     */
+    boolean isUncleanElection(PartitionState state) {
+        return uncleanAllowed && (state.recovery() == LeaderRecovery.RECOVERING || hasFixedTopics());
+    }
+
     /** The static {@code min.insync.replicas} of all brokers. */
     int minIsr() {
         return minIsr;
@@ -317,21 +341,24 @@ final class SimWorld implements AutoCloseable {
                 .filter(SimTree.Change::isCreation)
                 .forEach(change -> nodes.values().stream()
                         .filter(node -> change.path().equals(node.registrationPath()))
-                        .forEach(node -> registered(node, txn.session())));
+                        .forEach(node -> registered(node, txn.session(), txn.zxid())));
     }
 
-    private void registered(SimNode node, long session) {
+    private void registered(SimNode node, long session, long zxid) {
         long own = node.registeredSession();
         if (session != own && node.isUp() && node.hasSession(own) && zooKeeper.isAlive(own)) {
             violate("another process takes the id of node " + node.id() + ", whose process and session last");
         }
-        node.registeredBy(session);
+        node.registeredBy(session, zxid);
     }
 
     private void sessionEnded(long session) {
         nodes.values().stream()
                 .filter(node -> node.registeredSession() == session)
-                .forEach(node -> misconfiguration.idIsFree(node.id()));
+                .forEach(node -> {
+                    node.registeredSessionEnded();
+                    misconfiguration.idIsFree(node.id());
+                });
     }
 
     private void traceTxn(SimZooKeeper.Txn txn) {

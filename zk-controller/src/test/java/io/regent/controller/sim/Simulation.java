@@ -58,6 +58,8 @@ final class Simulation {
                 world.heal();
                 world.setHealingEnabled(false);
                 world.finishPlan(mischief.operators()::unblock);
+                new ReturnOfIsr(world).run();
+                world.heal();
                 new LastingMistake(world, mischief.mistake()).run();
                 world.heal();
                 if (!world.hasKafkaController()) {

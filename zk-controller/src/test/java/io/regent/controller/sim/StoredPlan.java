@@ -47,7 +47,7 @@ final class StoredPlan {
     boolean wasDrainedRecently(int id) {
         return marks.isDrained(id)
                 || (lastDrainedMs.containsKey(id)
-                        && world.clock().nowMs() - lastDrainedMs.get(id) < RecordChecks.UNSEEN_MS);
+                        && world.clock().nowMs() - lastDrainedMs.get(id) < SimController.UNSEEN_MS);
     }
 
     PlanProgress progress() {

@@ -68,17 +68,17 @@ final class PartitionStateDecider {
     }
 
     private void decideLeaderAndIsr(PartitionId partition) {
-        PartitionState before = builder.state(partition);
+        PartitionState before = builder.edit().base().state(partition);
         // A step may decide a partition several times. A broker that it has just elected must not count as crashed
         // again.
         boolean isFirst =
-                restarts.hasCrashes() && before.equals(builder.edit().base().state(partition));
+                restarts.hasCrashes() && builder.state(partition).equals(before);
         new ElectionRules(builder, image, partition).apply(isFirst ? restarts : Restarts.NONE, outcomes);
         PartitionState after = builder.state(partition);
         if (!after.hasLeader()) {
             new ElectionRules(builder, image, partition).electByLogs(settings, false);
         } else if (after.equals(before)) {
-            new LateIsrAddition(builder, image, restarts).fence(partition, after);
+            new EpochRenewal(builder, image, restarts).renewIfNeeded(partition, after);
         }
     }
 

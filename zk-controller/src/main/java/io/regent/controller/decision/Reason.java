@@ -12,6 +12,7 @@ public enum Reason {
     NO_ELIGIBLE_REPLICA("no live replica is eligible to lead"),
     FOLLOWER_GONE("a follower is offline: removed it from the ISR"),
     FOLLOWER_RESTARTED("a follower restarted: bumped the leader epoch to fence a pending request to add it to the ISR"),
+    LEADER_REGISTERED("the leader has registered again: bumped the leader epoch so that followers fetch from it"),
     PREFERRED("elected the preferred replica"),
     MAINTENANCE("the leader is in maintenance: elected another replica in the ISR"),
     CONTROLLED_SHUTDOWN("controlled shutdown: the broker gives up leadership and leaves the ISR"),

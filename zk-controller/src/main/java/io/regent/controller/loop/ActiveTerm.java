@@ -180,6 +180,13 @@ final class ActiveTerm {
         waiting.add(new Waiting(event, NO_REQUEST, ports.timers().nowMs()));
     }
 
+    /** A waiting verdict keeps its place, so that later requests do not count the suspected broker as live. */
+    void rollCallAnswered() {
+        if (waiting.stream().noneMatch(each -> each.event() instanceof Event.BrokersObserved)) {
+            add(peers.observation());
+        }
+    }
+
     /** Queues a client's request. The future fails if the term ends before the result is durable. */
     void submit(Event.Request request, CompletableFuture<ControllerResponse> response) {
         if (waitingRequests == MAX_WAITING_REQUESTS) {
@@ -280,10 +287,12 @@ final class ActiveTerm {
      */
     private Decision decide(Waiting next) {
         try {
-            // Answers to the roll call may have arrived while the first event waited for them.
-            Event event = next.event() instanceof Event.ClusterLoaded first
-                    ? first.withRollCall(peers.rollCall())
-                    : next.event();
+            // Answers to the roll call may have arrived while the event waited for them.
+            Event event = switch (next.event()) {
+                case Event.ClusterLoaded first -> first.withRollCall(peers.rollCall());
+                case Event.BrokersObserved observed -> peers.observation();
+                default -> next.event();
+            };
             Decision decision = core.step(image, event);
             SortedMap<PartitionId, String> violations = DecisionCheck.violations(decision);
             if (!violations.isEmpty()) {

@@ -312,7 +312,9 @@ public final class ControllerLoop {
             case PeerWatch.Revived revived -> deathReports.revived(revived);
             case PeerWatch.Answered answer -> {
                 rollCalls.answered(answer);
-                addToTerm(peers.observation());
+                if (activeTerm != null) {
+                    activeTerm.rollCallAnswered();
+                }
             }
             case PeerWatch.Silence silence -> silentNodes.silent(silence);
         }

@@ -2,6 +2,7 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.event.ControllerRequests;
 import io.regent.controller.event.Event;
 import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.RollCall;
@@ -46,6 +47,20 @@ class RollCallTest extends PeerFixture {
                 .filteredOn(Event.BrokersObserved.class::isInstance)
                 .hasSize(1);
         assertThat(lastObserved().rollCall()).isEqualTo(new RollCall(Set.of(4), Set.of(1, 2, 3)));
+    }
+
+    @Test
+    void aRequestDoesNotOvertakeAVerdictThatWaitsForAnswers() {
+        becomeActive();
+        core.steps.clear();
+        die(4);
+
+        var unused = loop.submit(new ControllerRequests.Shutdown(2, epochOf(2)));
+        answer(2);
+        answer(3);
+
+        assertThat(core.steps.getFirst()).isInstanceOf(Event.BrokersObserved.class);
+        assertThat(core.steps.getLast()).isInstanceOf(ControllerRequests.Shutdown.class);
     }
 
     @Test

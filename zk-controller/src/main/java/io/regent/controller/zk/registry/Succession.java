@@ -9,7 +9,6 @@ import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ProcessLocksField;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.zk.client.SessionThread;
-import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.Znode;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.zookeeper.KeeperException.Code;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -257,9 +255,7 @@ final class Succession {
     private CompletableFuture<Verdict> afterSession(ZkHandle handle, BrokerRegistration self) {
         return NextController.read(handle, self.id())
                 .thenCompose(next -> next.hasOtherBrokers()
-                        ? readRoles(handle, self, next)
-                                .exceptionally(Succession::noRolesIfDenied)
-                                .thenApply(this::awaitController)
+                        ? readRoles(handle, self, next).thenApply(this::awaitController)
                         : CompletableFuture.completedFuture(FREE));
     }
 
@@ -279,16 +275,6 @@ final class Succession {
             roles = Optional.of(remaining);
             return remaining;
         });
-    }
-
-    /** Once the old session has ended, a broker that cannot read its roles registers as Kafka's does. */
-    private static List<PartitionId> noRolesIfDenied(Throwable thrown) {
-        ZkFailure failure = ZkFailure.of(thrown);
-        if (!failure.is(Code.NOAUTH)) {
-            throw failure;
-        }
-        LOG.warn("Cannot read this broker's roles: {}. The broker does not wait to lose them.", failure.getMessage());
-        return List.of();
     }
 
     private Verdict awaitController(List<PartitionId> remaining) {

@@ -18,15 +18,12 @@ import io.regent.zk.client.ZkFixture;
 import io.regent.zk.client.ZnodeAcls;
 import io.regent.zk.client.ZooKeeperSession;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.ZooDefs;
-import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -300,24 +297,6 @@ class SuccessionTest {
         assertThat(start(BrokerZnode.PARENT, BROKER.withMark(new RegistrationMark(7)), HERE, FOREVER_MS)
                         .epoch())
                 .isPositive();
-    }
-
-    @Test
-    void aCrashedBrokerThatMayNotReadItsRolesWaitsOnlyForItsOldSession() throws Exception {
-        start(BrokerZnode.PARENT, GivenBrokers.broker(2, -1), ELSEWHERE, FOREVER_MS)
-                .epoch();
-        zk.createTopic("orders", "[2,1]", 2, "[2,1]");
-        zk.admin.setACL(
-                "/brokers/topics/orders",
-                Collections.singletonList(new ACL(ZooDefs.Perms.WRITE, ZooDefs.Ids.ANYONE_ID_UNSAFE)),
-                -1);
-        String mark = leaveRegistration();
-
-        Node restarted = startBroker(HERE, FOREVER_MS);
-        restarted.assertWaits();
-        endSession(mark);
-
-        assertThat(restarted.epoch()).isPositive();
     }
 
     @Test

@@ -7,10 +7,10 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 
-/** Raises the leader epoch of an unchanged state if its leader may be adding a follower that has failed since. Pure. */
-record LateIsrAddition(DecisionBuilder builder, ClusterImage image, Restarts restarts) {
+/** Raises the leader epoch of an unchanged state, where a follower outside the ISR must be fenced or restarted. Pure. */
+record EpochRenewal(DecisionBuilder builder, ClusterImage image, Restarts restarts) {
 
-    void fence(PartitionId partition, PartitionState state) {
+    void renewIfNeeded(PartitionId partition, PartitionState state) {
         Replicas outside = builder.assignment(partition).replicas().without(state.isr());
         if (outside.isEmpty() || !image.isReplicaOnline(state.leader(), partition)) {
             return;
@@ -23,6 +23,11 @@ record LateIsrAddition(DecisionBuilder builder, ClusterImage image, Restarts res
             // Such a leader writes its ISR itself, and reports that up to a minute later. If it has added the follower,
             // the write of this state fails, and the next term decides on the true ISR.
             builder.renewLeaderEpoch(partition, Reason.ISR_UNCONFIRMED);
+        } else if (builder.edit().base().registration(leader.id()).isEmpty()
+                && outside.stream().anyMatch(id -> image.isLive(id) && !isRegent(id))) {
+            // Kafka's follower starts no fetcher for a leader that is missing from the metadata, and does not try
+            // again.
+            builder.renewLeaderEpoch(partition, Reason.LEADER_REGISTERED);
         }
     }
 

@@ -71,8 +71,7 @@ final class PartitionStateDecider {
         PartitionState before = builder.edit().base().state(partition);
         // A step may decide a partition several times. A broker that it has just elected must not count as crashed
         // again.
-        boolean isFirst =
-                restarts.hasCrashes() && builder.state(partition).equals(before);
+        boolean isFirst = restarts.hasCrashes() && builder.state(partition).equals(before);
         new ElectionRules(builder, image, partition).apply(isFirst ? restarts : Restarts.NONE, outcomes);
         PartitionState after = builder.state(partition);
         if (!after.hasLeader()) {

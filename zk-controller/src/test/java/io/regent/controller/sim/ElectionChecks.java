@@ -77,8 +77,9 @@ final class ElectionChecks {
     private Optional<String> objection(Write write, Replicas isr) {
         PartitionState after = write.after();
         // A replica that a reassignment has removed stays in the znode until its broker has stopped it.
-        Replicas survivors =
-                isr.filter(id -> znodes.assignment(write.partition()).target().contains(id) && !hasFailed(write, id));
+        Replicas target = znodes.assignment(write.partition()).target();
+        Replicas assigned = target.containsAll(after.isr()) ? isr.filter(target::contains) : isr;
+        Replicas survivors = assigned.filter(id -> !hasFailed(write, id));
         if (!isr.containsAll(after.isr())) {
             return after.isr().equals(Replicas.of(after.leader()))
                     ? objectionToOutsider(write, survivors)

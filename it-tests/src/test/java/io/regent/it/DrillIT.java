@@ -33,11 +33,28 @@ class DrillIT {
      */
     private static final String LOW_RATE = "--rate=96";
 
+    /** A silent fault otherwise lasts until clients with default settings time out, after 30 seconds or more. */
+    private static final String NO_APPLICATIONS = "--no-applications";
+
     @Tag("thorough")
     @Test
     void controllersKilledOneAfterTheOtherLoseAndDuplicateNothing(@TempDir Path directory) throws Exception {
         Path html = directory.resolve("report.html");
-        String report = PeerProcess.regent("drill", "--kills", "3", "--pause", "1", "--transactions", "--html=" + html);
+        String report = PeerProcess.regent(
+                "drill",
+                "--kills",
+                "3",
+                "--pause",
+                "1",
+                "--transactions",
+                "--past=partitions=10,bytes=1MB,commits=600",
+                "--html=" + html);
+        assertThat(report)
+                .contains("a past of 10 partitions")
+                .containsPattern("Pause of commits, ms +[1-9]")
+                .containsPattern("Pause of transactions, ms +[1-9]")
+                .containsPattern("Offsets that went back +0")
+                .containsPattern("did not resume +0");
         assertThat(report).containsPattern("committed +[1-9]").containsPattern("aborted +[1-9]");
         assertThat(List.of(report, Files.readString(html)))
                 .allMatch(text -> text.contains("Each order was processed exactly once"));
@@ -63,6 +80,7 @@ class DrillIT {
                         PeerProcess.regentCommand(
                                 List.of("-Dregent.no.namespaces=true"),
                                 "drill",
+                                NO_APPLICATIONS,
                                 "--plan=" + plan,
                                 "--json=" + json,
                                 "--html=" + html),
@@ -98,7 +116,8 @@ class DrillIT {
         List<String> lines = List.of(faults.split(" "));
         Path plan = Files.write(directory.resolve("faults.drill"), lines);
 
-        String report = PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", "--expect=60000", LOW_RATE);
+        String report =
+                PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", "--expect=60000", LOW_RATE, NO_APPLICATIONS);
 
         assertThat(report)
                 .contains(lines.stream().map(fault -> fault + ": as expected").toList())
@@ -110,7 +129,8 @@ class DrillIT {
     @Tag("thorough")
     @Test
     void aDrainEndsAtItsRateThoughTheControllerIsKilledTwice() throws Exception {
-        String report = PeerProcess.regent("drill", "--fault=drain", "--pause=0", "--expect=60000", LOW_RATE);
+        String report =
+                PeerProcess.regent("drill", "--fault=drain", "--pause=0", "--expect=60000", LOW_RATE, NO_APPLICATIONS);
 
         assertThat(report)
                 .containsPattern("Controllers killed meanwhile +2")
@@ -128,7 +148,8 @@ class DrillIT {
         Path json = directory.resolve("figures.json");
         Path html = directory.resolve("report.html");
 
-        String report = PeerProcess.regent("drill", "--plan=" + plan, "--json=" + json, "--html=" + html);
+        String report =
+                PeerProcess.regent("drill", NO_APPLICATIONS, "--plan=" + plan, "--json=" + json, "--html=" + html);
 
         assertThat(report).contains("Drain 2 of 2", "Kill 1 of 1", "Nothing acknowledged was lost.");
         assertThat(Files.readString(json)).contains("\"measuredBytesPerSecond\"", "\"throttlesLeft\" : 0");
@@ -141,7 +162,7 @@ class DrillIT {
         Path plan = Files.writeString(
                 directory.resolve("power.drill"), "power --expect 60000\npower --victims 3 --stagger 500 --damaged 1");
 
-        assertThat(PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", sessionTimeout(6_000)))
+        assertThat(PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", NO_APPLICATIONS, sessionTimeout(6_000)))
                 .contains("500 ms apart", "tails lost", "Nothing acknowledged was lost.")
                 .containsPattern("duplicated\\s+0");
     }
@@ -151,7 +172,13 @@ class DrillIT {
     void recordsThatAllReplicasLoseAreNotBlamedOnTheFailover() throws Exception {
         PeerProcess.Result result = PeerProcess.run(
                 PeerProcess.regentCommand(
-                        List.of(), "drill", "--fault=power", "--victims=3", "--pause=1", sessionTimeout(6_000)),
+                        List.of(),
+                        "drill",
+                        "--fault=power",
+                        "--victims=3",
+                        "--pause=1",
+                        NO_APPLICATIONS,
+                        sessionTimeout(6_000)),
                 "");
 
         assertThat(result.output())
@@ -171,6 +198,7 @@ class DrillIT {
                 "--by=cut",
                 "--victim=both",
                 LOW_RATE,
+                NO_APPLICATIONS,
                 "--pause=1",
                 "--expect=60000");
 
@@ -190,7 +218,7 @@ class DrillIT {
                 directory.resolve("zone.drill"),
                 "--secure --brokers 9 --pause 1 --expect 60000\nzone --by cut --victim each --kills 3\nzone --victim both");
 
-        assertThat(PeerProcess.regent("drill", "--plan=" + plan))
+        assertThat(PeerProcess.regent("drill", "--plan=" + plan, NO_APPLICATIONS))
                 .contains("Zone 3 of 3", "ZK elected", "Nothing acknowledged was lost.");
     }
 
@@ -198,7 +226,12 @@ class DrillIT {
     @Test
     void aDrillThatIsKilledLeavesNoProcessAndNoClusterBehind(@TempDir Path directory) throws Exception {
         List<String> command = PeerProcess.regentCommand(
-                List.of("-Djava.io.tmpdir=" + directory), "drill", "--fault=hang", "--pause=0", LOW_RATE);
+                List.of("-Djava.io.tmpdir=" + directory),
+                "drill",
+                "--fault=hang",
+                "--pause=0",
+                LOW_RATE,
+                NO_APPLICATIONS);
         Process drill = new ProcessBuilder(command).redirectErrorStream(true).start();
         List<NodeProcess> nodes;
         try (BufferedReader output = drill.inputReader()) {

@@ -94,6 +94,7 @@ class CommandLineTest {
                 "compare failover --fault=drain | regent compare failover: --fault drain needs Regent",
                 "drill --fault=drain --brokers=3 --replication-factor=2 | regent drill: --fault drain needs more brokers than any topic has replicas: use --brokers 4",
                 "drill --secure --bootstrap=h:1 | regent drill: --secure cannot be used with --bootstrap",
+                "drill --past=used --bootstrap=h:1 | regent drill: --past cannot be used with --bootstrap",
                 "drill --command-config=a       | regent drill: --command-config requires --bootstrap",
                 "drill --bootstrap=h:1 --kill-command=true --command-config=/x | regent drill: no such file: /x",
                 "compare --command-config=a     | regent compare: --command-config requires --against",

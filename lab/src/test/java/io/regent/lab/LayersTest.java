@@ -20,6 +20,7 @@ class LayersTest {
                         "io.regent.lab.drill.fault",
                         "io.regent.lab.drill.transfer",
                         "io.regent.lab.drill.load",
+                        "io.regent.lab.drill.application",
                         "io.regent.lab.drill.observe",
                         "io.regent.lab.drill.report",
                         "io.regent.lab.drill",

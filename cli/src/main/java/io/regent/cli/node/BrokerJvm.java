@@ -45,6 +45,13 @@ public final class BrokerJvm {
 
     private BrokerJvm() {}
 
+    /** These flags, or this command, without {@link #QUICK_COMPILER_ONLY}. */
+    public static List<String> withBothCompilers(List<String> flags) {
+        return flags.stream()
+                .filter(flag -> !QUICK_COMPILER_ONLY.contains(flag))
+                .toList();
+    }
+
     /** The flags {@code before}, followed by {@code flags}. */
     static List<String> with(List<String> flags, String... before) {
         return Stream.concat(Stream.of(before), flags.stream()).toList();

@@ -59,27 +59,29 @@ public final class Drill {
     private final DrillView view;
     private final DrillClients kafka;
     private final ConditionWaiter waiter;
+    private final Applications applications;
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean hasTopics;
     private volatile boolean cancelled;
 
     /** A drill that shows only the heading of each round, when its fault is about to happen. */
     public static Drill quiet(ClusterUnderTest cluster, Workload workload, DrillPlan plan, Consumer<String> headings) {
-        return new Drill(cluster, workload, plan, new HeadingsView(headings));
+        return new Drill(cluster, workload, plan, ApplicationPlan.NONE, new HeadingsView(headings));
     }
 
-    Drill(ClusterUnderTest cluster, Workload workload, DrillPlan plan, DrillView view) {
+    Drill(ClusterUnderTest cluster, Workload workload, DrillPlan plan, ApplicationPlan usage, DrillView view) {
         this.cluster = cluster;
         this.workload = workload;
         this.plan = plan;
         this.view = view;
-        this.kafka = new DrillClients(cluster.clients(), workload);
         this.waiter = new ConditionWaiter(plan.timeoutMs(), this::tick);
+        this.applications = new Applications(cluster, workload, usage, waiter, view);
+        this.kafka = new DrillClients(cluster.clients(), workload, applications.topics());
     }
 
     /** @throws CommandFailure when the drill cannot run; failures of the cluster are in the result instead */
     public DrillResult run() {
-        try {
+        try (applications) {
             return runRounds();
         } finally {
             ended.countDown();
@@ -96,6 +98,7 @@ public final class Drill {
     private DrillResult runRounds() {
         view.println("Drill on " + cluster.description());
         requireReachable();
+        applications.writePast();
         kafka.createTopics();
         hasTopics = true;
         view.println("Topic " + workload.topic() + ": " + workload.partitions() + " partitions, "
@@ -116,11 +119,20 @@ public final class Drill {
                         ? new DrilledGroups(cluster.clients(), workload.topic(), workload.partitions())
                         : null) {
             DrillContext context = new DrillContext(
-                    cluster, workload, ledger, observer, Optional.ofNullable(watch), writer, waiter, view);
+                    cluster,
+                    workload,
+                    ledger,
+                    observer,
+                    Optional.ofNullable(watch),
+                    writer,
+                    applications,
+                    waiter,
+                    view);
             awaitHealth(context);
             startLoad(ledger, load, consumer);
             Optional.ofNullable(transfers).ifPresent(this::startTransfers);
             Optional.ofNullable(groups).ifPresent(this::startGroups);
+            applications.start();
             Optional<GroupVerdict> ofGroups = Optional.empty();
             List<RoundResult> rounds = new ArrayList<>();
             for (Step step : plan.steps()) {
@@ -192,13 +204,15 @@ public final class Drill {
     }
 
     private RoundResult round(DrillContext context, Step step, int number) {
-        context.writer().connect(awaitHealth(context).live().values());
+        BrokerView healthy = awaitHealth(context);
+        context.writer().connect(healthy.live().values());
         balance();
+        applications.balance(healthy.source());
         Optional<Casualties> site = step.fault() instanceof LostSite fault
                 ? Optional.of(prepare(context, fault, step.victim().siteIn(number)))
                 : Optional.empty();
         awaitProducer(context.ledger());
-        waiter.sleep(step.pauseMs());
+        applications.runWithoutFault(step.pauseMs());
         BrokerView before = awaitHealth(context);
         ActiveController controller =
                 context.controllerWatch().map(ControllerWatch::controller).orElse(before.controller());
@@ -219,6 +233,7 @@ public final class Drill {
         view.println(round.expectation());
         view.println("");
         RoundResult result = recovered ? round.run() : round.givenUp();
+        applications.endRound(result);
         waiter.sleep(QUIET_MS);
         if (site.isPresent() && result.recovered()) {
             context.controllerWatch()
@@ -315,6 +330,7 @@ public final class Drill {
             List<RoundResult> rounds) {
         view.println("");
         view.println("Reading all records back");
+        applications.close();
         load.finish();
         view.load(null);
         Optional<TransferVerdict> transferred = transfers.map(running -> running.finish(waiter::await));
@@ -325,7 +341,11 @@ public final class Drill {
                 .sum();
         waiter.await(() -> consumer.distinct() >= inLog, CATCH_UP_MS);
         return new DrillResult(
-                cluster.description(),
+                cluster.description()
+                        + applications
+                                .past()
+                                .map(past -> ", with " + past.description())
+                                .orElse(""),
                 cluster.clientSettings().description(),
                 workload,
                 List.copyOf(rounds),
@@ -333,7 +353,8 @@ public final class Drill {
                 verdict,
                 consumer.distinct(),
                 transferred,
-                groups);
+                groups,
+                applications.results());
     }
 
     /** The longest gap of each partition, without the gaps that the drill itself causes between faults by moving leaders. */

@@ -185,7 +185,7 @@ public final class DrillCommand implements Callable<Integer> {
         Workload workload = options.workload();
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = cluster(shape, view, out)) {
-            Drill drill = new Drill(cluster, workload, plan, view);
+            Drill drill = new Drill(cluster, workload, plan, options.applications(plan), view);
             Runnable tidy = bootstrap != null && !options.keep() ? drill::deleteTopics : () -> {};
             try (CleanUp topics = new CleanUp("drill-topics", tidy)) {
                 DrillResult result = drill.run();
@@ -295,6 +295,9 @@ public final class DrillCommand implements Callable<Integer> {
         if (bootstrap != null && options.secure()) {
             throw new CommandFailure(
                     "--secure cannot be used with --bootstrap; for an existing secured cluster use --command-config");
+        }
+        if (bootstrap != null && options.applications(plan).past().isPresent()) {
+            throw new CommandFailure("--past cannot be used with --bootstrap: it fills only a temporary cluster");
         }
         if (failingDisks && (bootstrap != null || mode == KafkaMode.kraft)) {
             throw new CommandFailure("--failing-disks cannot be used with --bootstrap or --mode kraft");

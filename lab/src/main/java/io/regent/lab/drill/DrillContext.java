@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param observer reads the brokers' metadata
  * @param controllerWatch watches {@code /controller}, if the drill can read the cluster's ZooKeeper
  * @param writer writes to leaders while the producer waits for a silent one
+ * @param applications the clients whose pauses are measured
  * @param waiter waits for conditions
  * @param view shows the progress
  */
@@ -27,5 +28,6 @@ record DrillContext(
         ClusterObserver observer,
         Optional<ControllerWatch> controllerWatch,
         DirectWriter writer,
+        Applications applications,
         ConditionWaiter waiter,
         DrillView view) {}

@@ -5,6 +5,9 @@ import static io.regent.cli.common.CommandFailure.requireWithin;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Units;
 import io.regent.cli.node.EnsembleTimes;
+import io.regent.lab.drill.application.ClientProfile;
+import io.regent.lab.drill.application.Past;
+import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.LostSite;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.fault.Victim;
@@ -91,6 +94,22 @@ final class DrillOptions {
             description = "Also run transactional transfers between partitions, and verify that each order is processed"
                     + " exactly once, the total is unchanged, and no aborted record is visible.")
     private boolean transactions;
+
+    @Option(
+            names = "--past",
+            paramLabel = "SIZE",
+            converter = Past.Converter.class,
+            description =
+                    "Fill the temporary cluster first, as in partitions=500,bytes=100MB,commits=60000. The size used has"
+                            + " 4,000 partitions, 1 GB of records and six million committed offsets; used,bytes=5GB changes a part.")
+    private Past past;
+
+    @Option(
+            names = "--no-applications",
+            description =
+                    "Do not measure the pauses of an application's clients. The load is lighter, and a hang or a cut"
+                            + " does not last until those clients time out.")
+    private boolean noApplications;
 
     /** The values of the consumers' {@code group.protocol}. */
     enum GroupProtocol {
@@ -315,6 +334,13 @@ final class DrillOptions {
 
     boolean keep() {
         return keep;
+    }
+
+    /** Timeouts matter only while a broker is silent, so only such faults get clients with shorter ones too. */
+    ApplicationPlan applications(DrillPlan plan) {
+        boolean silent = plan.steps().stream().anyMatch(step -> step.fault().effect() == Fault.Effect.SILENCE);
+        List<ClientProfile> profiles = silent ? List.of(ClientProfile.values()) : List.of(ClientProfile.DEFAULT);
+        return new ApplicationPlan(noApplications ? List.of() : profiles, Optional.ofNullable(past));
     }
 
     /** A workload with a new topic at each call. */

@@ -12,6 +12,7 @@ import io.regent.lab.drill.fault.Scene;
 import io.regent.lab.drill.fault.Situation;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.Gap;
+import io.regent.lab.drill.observe.AllPartitions;
 import io.regent.lab.drill.observe.BrokerView;
 import io.regent.lab.drill.observe.ConnectionWatch;
 import io.regent.lab.drill.observe.ControllerWatch;
@@ -134,7 +135,11 @@ final class DrillRound implements Scene {
             context.ledger().noteSilenceUntil(System.nanoTime());
         }
         List<List<Gap>> gapsUntilRecovery = longestGaps();
+        long recoveredNanos = System.nanoTime();
         context.waiter().sleep(fault.lastsMs());
+        if (recovered) {
+            context.applications().awaitFailover(fault, recoveredNanos);
+        }
         recovered &= fault.undo(this);
         context.controllerWatch().ifPresent(watch -> watch.listen(null));
         context.ledger().noteSilenceUntil(System.nanoTime());
@@ -371,10 +376,13 @@ final class DrillRound implements Scene {
 
     @Override
     public boolean awaitInSync(BrokerAddress broker) {
+        AllPartitions all = new AllPartitions(cluster().clients());
+        boolean hasPast = context.applications().past().isPresent();
         boolean inSync = await(() -> {
             boolean rejoined = metadataAbout(broker)
                     .filter(metadata ->
                             metadata.inSync(broker.id(), context.workload().partitions()))
+                    .filter(metadata -> !hasPast || all.inSync(metadata.source(), broker.id()))
                     .isPresent();
             show();
             return rejoined;

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Run the same drill on Regent, on Apache Kafka in ZooKeeper mode, and on Apache Kafka in KRaft mode.",
             "The clusters run one at a time on this machine, with default settings, up to 1 GB of heap per"
-                    + " broker, the JVM's C1 compiler and the same load. In each, the drill kills brokers with kill -9"
+                    + " broker, both JIT compilers and the same load. In each, the drill kills brokers with kill -9"
                     + " and restarts them, or injects another --fault. In KRaft mode every broker is also a controller,"
                     + " and the drill kills the quorum leader. Exits 1 if a record is lost or a cluster does not recover.",
             "",
@@ -76,7 +76,7 @@ public final class FailoverCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         // Find all systems first, so that a wrong directory is reported at once and not after the first drill.
         List<DrilledSystem> systems = chosen.names(shape.secure()).stream()
-                .map(name -> chosen.find(name, out))
+                .map(name -> chosen.find(name, out).withBothCompilers())
                 .toList();
         List<FailoverResult> results = new ArrayList<>();
         ClassArchive.prepare(out::println);
@@ -94,7 +94,7 @@ public final class FailoverCommand implements Callable<Integer> {
     private DrillResult drilled(DrilledSystem system, DrillPlan plan, ClusterShape shape, PrintWriter out) {
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = system.start(shape, view::println)) {
-            DrillResult result = new Drill(cluster, options.workload(), plan, view).run();
+            DrillResult result = new Drill(cluster, options.workload(), plan, options.applications(plan), view).run();
             view.finished(result);
             return result;
         }

@@ -61,6 +61,11 @@ public final class KRaftLauncher implements NodeLauncher {
         return new KRaftLauncher(libraries, options);
     }
 
+    /** A launcher whose nodes have both compilers of the JVM, as in production. */
+    public KRaftLauncher withBothCompilers() {
+        return new KRaftLauncher(libraries, BrokerJvm.withBothCompilers(jvm));
+    }
+
     /** The command that formats a node's log directories, which has to run before the node's first start. */
     public List<String> formatCommand(Path properties, String clusterId) {
         return libraries.command(

@@ -46,6 +46,7 @@ public final class WarmUpCommand implements Callable<Integer> {
                 .execute(
                         "--kills=" + KILLS,
                         "--pause=1",
+                        "--no-applications",
                         "--brokers=" + RecordedCluster.BROKERS,
                         "--replication-factor=" + RecordedCluster.BROKERS,
                         "--min-insync-replicas=1",

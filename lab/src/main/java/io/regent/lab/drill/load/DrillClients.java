@@ -38,25 +38,29 @@ public final class DrillClients {
 
     private final KafkaClients clients;
     private final Workload workload;
+    private final Map<String, Integer> topics;
 
-    public DrillClients(KafkaClients clients, Workload workload) {
+    /** @param moreTopics created and deleted with those of the workload, with their numbers of partitions */
+    public DrillClients(KafkaClients clients, Workload workload, Map<String, Integer> moreTopics) {
         this.clients = clients;
         this.workload = workload;
+        this.topics = new HashMap<>(moreTopics);
+        topics.putAll(workload.topics());
     }
 
     public void createTopics() {
-        List<NewTopic> topics = workload.topics().entrySet().stream()
+        List<NewTopic> wanted = topics.entrySet().stream()
                 .map(topic -> new NewTopic(topic.getKey(), topic.getValue(), workload.replicationFactor())
                         .configs(Map.of("min.insync.replicas", Integer.toString(workload.minInsyncReplicas()))))
                 .toList();
         try (Admin admin = admin(clients)) {
-            await(admin.createTopics(topics).all(), "create the topic " + workload.topic());
+            await(admin.createTopics(wanted).all(), "create the topic " + workload.topic());
         }
     }
 
     public void deleteTopics() {
         try (Admin admin = admin(clients)) {
-            await(admin.deleteTopics(workload.topics().keySet()).all(), "delete the topic " + workload.topic());
+            await(admin.deleteTopics(topics.keySet()).all(), "delete the topic " + workload.topic());
         }
     }
 

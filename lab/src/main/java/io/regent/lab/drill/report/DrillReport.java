@@ -98,6 +98,7 @@ public final class DrillReport {
                 new Block.Drawing(() -> tag("p.soft", drill.cluster() + ", topic " + topic)),
                 Table.of(drill, Stream.concat(WAITS.stream(), RECORDS.stream()).toList()),
                 new Block.Lines(alarms)));
+        ApplicationReport.section(drill.applications()).ifPresent(blocks::add);
         DrainReport.section(rounds).ifPresent(blocks::add);
         drill.transfers().ifPresent(transfers -> blocks.add(transactions(transfers)));
         drill.groups().ifPresent(groups -> blocks.add(groups(groups)));
@@ -206,7 +207,12 @@ public final class DrillReport {
                         "faults",
                         drill.judgements().stream().map(DrillReport::fields).toList())
                 .with("transactions", drill.transfers().map(DrillReport::fields))
-                .with("groups", drill.groups().map(DrillReport::fields));
+                .with("groups", drill.groups().map(DrillReport::fields))
+                .with(
+                        "applications",
+                        drill.applications().stream()
+                                .map(ApplicationReport::fields)
+                                .toList());
     }
 
     private static Fields fields(GroupVerdict verdict) {

@@ -1,5 +1,6 @@
 package io.regent.lab.drill.report;
 
+import io.regent.lab.drill.application.ApplicationResult;
 import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.transfer.TransferVerdict;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param consumed distinct records that the consumer group received
  * @param transfers the check of the transactional load, if there was one
  * @param groups the check of the groups of the consumer protocol, if there were any
+ * @param applications what the clients of each profile saw
  */
 public record DrillResult(
         String cluster,
@@ -29,7 +31,8 @@ public record DrillResult(
         Verdict verdict,
         long consumed,
         Optional<TransferVerdict> transfers,
-        Optional<GroupVerdict> groups) {
+        Optional<GroupVerdict> groups,
+        List<ApplicationResult> applications) {
     public long longestGapNanos() {
         return longestGapsNanos.stream().mapToLong(Long::longValue).max().orElse(0);
     }

@@ -47,6 +47,7 @@ public final class FailoverReport {
                 "Side by side",
                 () -> BarChart.of("Longest wait for a write, median of the rounds", Colour.WAITS, waits, waits)));
         blocks.add(Block.section("figures", "Figures", table(results)));
+        ApplicationReport.comparison(results).ifPresent(blocks::add);
         for (int index = 0; index < results.size(); index++) {
             FailoverResult result = results.get(index);
             blocks.add(Block.drawn("system-" + (index + 1), result.name(), () -> rounds(result.drill())));

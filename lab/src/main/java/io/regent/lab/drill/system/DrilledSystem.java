@@ -34,6 +34,14 @@ public sealed interface DrilledSystem {
                 : this;
     }
 
+    /** This system with both compilers of the JVM, as in production. */
+    default DrilledSystem withBothCompilers() {
+        return switch (this) {
+            case OnZooKeeper system -> new OnZooKeeper(name(), new BothCompilers(system.launcher()));
+            case Quorum system -> new Quorum(name(), system.launcher().withBothCompilers());
+        };
+    }
+
     static DrilledSystem regent() {
         return new OnZooKeeper("Regent", new RegentLauncher());
     }

@@ -35,7 +35,8 @@ class DrillTextTest {
                 verdict,
                 100,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     private static RoundResult round(long gapMs) {
@@ -91,7 +92,8 @@ class DrillTextTest {
                 verdict(0, 0),
                 100,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
 
         assertThat(text(result)).anyMatch(line -> line.matches(" *Longest wait, median of the rounds +250 ms"));
     }
@@ -116,7 +118,8 @@ class DrillTextTest {
                 verdict(0, 0),
                 100,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
 
         assertThat(late.passed()).isFalse();
         assertThat(text(late))
@@ -162,7 +165,8 @@ class DrillTextTest {
                 good.verdict(),
                 good.consumed(),
                 good.transfers(),
-                Optional.of(groups));
+                Optional.of(groups),
+                List.of());
 
         assertThat(result.passed()).isFalse();
         assertThat(DrillText.conclusion(result)).isEqualTo("FAILED: Assignments that a coordinator lost: 2.");

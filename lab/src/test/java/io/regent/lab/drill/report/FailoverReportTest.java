@@ -40,7 +40,8 @@ class FailoverReportTest {
                         verdict,
                         1_000,
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        List.of()));
     }
 
     private static RoundResult round(long gapMs, boolean elected) {

@@ -73,7 +73,8 @@ public final class SampleDrills {
                 new Verdict(7_080, new Verdict.Unknown(0, 0), lost, 0, 0, 0, 0, List.of()),
                 7_080,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     static DrillResult with(DrillResult drill, TransferVerdict transfers) {
@@ -86,7 +87,8 @@ public final class SampleDrills {
                 drill.verdict(),
                 drill.consumed(),
                 Optional.of(transfers),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /** A drill with transactions that waited longer than expected, so that no part of its JSON is empty. */

@@ -1,0 +1,9 @@
+package io.regent.lab.drill.application;
+
+/** What an application does, and may have to pause. */
+public enum Activity {
+    WRITES,
+    READS,
+    COMMITS,
+    TRANSACTIONS
+}

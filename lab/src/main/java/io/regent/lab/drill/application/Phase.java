@@ -1,0 +1,11 @@
+package io.regent.lab.drill.application;
+
+/** The parts of a round, each of which has its own longest pauses. */
+public enum Phase {
+    /** The wait before the fault. */
+    WITHOUT_FAULT,
+    /** From the fault until every client works again. */
+    FAILOVER,
+    /** From then until the victim is back in the ISRs. */
+    RETURN
+}

@@ -4,6 +4,8 @@ import java.io.File;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 
@@ -15,6 +17,9 @@ import org.apache.kafka.storage.internals.log.EpochEntry;
  * records, and an epoch without records cannot have been replicated. Therefore the recovery point moves only after
  * {@link #flushPending}. The file may also still have epochs that a truncation removed. They begin at or above the
  * recovery point, where recovery trusts only the records.
+ *
+ * <p>Background writes take turns in {@link PacedWrites}. A list that the file already has is not written again, which
+ * is the usual case when a log is loaded.
  *
  * <p>Any thread may call it; it never writes an older list over a newer one.
  */
@@ -29,20 +34,38 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     private final String logDir;
     private final String taskName;
     private final Object writing = new Object();
+    private final Runnable backgroundWrite = this::flushUnlessOffline;
 
-    // Guarded by the lock "writing", because the field is replaced when the log's directory is renamed.
-    private LeaderEpochCheckpointFile target;
+    // Guarded by the lock "writing", because the fields are replaced when the log's directory is renamed.
+    private Consumer<List<EpochEntry>> target = super::writeIfDirExists;
+    private File dir;
+
+    /** The content of the file. Guarded by the lock "writing". */
+    private List<EpochEntry> stored = List.of();
+
+    /** False while the file is that of a killed process, which may not have flushed it. Guarded by "writing". */
+    private boolean durable;
 
     private List<EpochEntry> pending;
     private boolean scheduled;
     private boolean abandoned;
 
-    EpochCheckpoint(File dir, LogEnvironment environment) throws IOException {
+    EpochCheckpoint(File dir, LogEnvironment environment, boolean clean) throws IOException {
         super(newFile(dir), environment.failures());
         this.environment = environment;
         this.logDir = dir.getParent();
         this.taskName = "leader-epochs-" + dir.getName();
-        this.target = new LeaderEpochCheckpointFile(newFile(dir), environment.failures());
+        this.dir = dir;
+        this.durable = clean;
+    }
+
+    /** Called once, when the log is opened. */
+    @Override
+    public List<EpochEntry> read() {
+        synchronized (writing) {
+            stored = List.copyOf(super.read());
+            return stored;
+        }
     }
 
     /** Schedules a write of these epochs, replacing any pending list. */
@@ -58,7 +81,27 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
             }
             scheduled = true;
         }
-        environment.later(taskName, this::flushUnlessOffline, DELAY_MS);
+        environment.later(taskName, this::submitIfChanged, DELAY_MS);
+    }
+
+    private void submitIfChanged() {
+        boolean truncated;
+        synchronized (writing) {
+            synchronized (this) {
+                scheduled = false;
+                if (pending == null || pending.equals(stored)) {
+                    return;
+                }
+                truncated = !stored.isEmpty() && !hasEpochAt(pending, stored.getLast());
+            }
+        }
+        // Truncations go first. If Kafka recovers this log, it adds the missing epochs, but keeps the removed ones.
+        environment.pacedWrites().submit(backgroundWrite, truncated);
+    }
+
+    /** Whether the list has the entry, or a later epoch with the same start offset. */
+    private static boolean hasEpochAt(List<EpochEntry> epochs, EpochEntry entry) {
+        return epochs.stream().anyMatch(each -> each.startOffset == entry.startOffset && each.epoch >= entry.epoch);
     }
 
     private void flushUnlessOffline() {
@@ -85,9 +128,19 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
                 pending = null;
                 scheduled = false;
             }
-            if (newest != null) {
-                target.writeIfDirExists(newest);
+            if (newest == null) {
+                return;
             }
+            if (!newest.equals(stored)) {
+                target.accept(newest);
+                stored = newest;
+            } else if (!durable) {
+                environment.onDisk(logDir, () -> "flushing the leader epochs in " + dir, () -> {
+                    Utils.flushFileIfExists(newFile(dir).toPath());
+                    Utils.flushDirIfExists(dir.toPath());
+                });
+            }
+            durable = true;
         }
     }
 
@@ -98,7 +151,8 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     void move(LogEnvironment.DiskTask rename, File newDir) throws IOException {
         synchronized (writing) {
             rename.run();
-            target = new LeaderEpochCheckpointFile(newFile(newDir), environment.failures());
+            dir = newDir;
+            target = new LeaderEpochCheckpointFile(newFile(newDir), environment.failures())::writeIfDirExists;
             synchronized (this) {
                 abandoned = false;
             }

@@ -25,9 +25,10 @@ public record LogEnvironment(
         int maxTransactionTimeoutMs,
         ProducerStateManagerConfig producerConfig,
         LogValidator.MetricsRecorder refusals,
-        TailCache tails) {
+        TailCache tails,
+        PacedWrites pacedWrites) {
 
-    /** Creates an environment with a new {@link TailCache}. */
+    /** Creates an environment with a new {@link TailCache} and new {@link PacedWrites}. */
     public LogEnvironment(
             Time time,
             Scheduler scheduler,
@@ -35,7 +36,15 @@ public record LogEnvironment(
             int maxTransactionTimeoutMs,
             ProducerStateManagerConfig producerConfig,
             LogValidator.MetricsRecorder refusals) {
-        this(time, scheduler, failures, maxTransactionTimeoutMs, producerConfig, refusals, new TailCache());
+        this(
+                time,
+                scheduler,
+                failures,
+                maxTransactionTimeoutMs,
+                producerConfig,
+                refusals,
+                new TailCache(),
+                new PacedWrites(scheduler));
     }
 
     /** Disk work that may fail. */

@@ -24,9 +24,13 @@ final class LogEpochs extends LeaderEpochFileCache {
         this.checkpoint = checkpoint;
     }
 
-    /** Reads the epochs in the log's directory. */
-    static LogEpochs open(File dir, LogEnvironment environment) throws IOException {
-        return new LogEpochs(LogDirNames.parse(dir), new EpochCheckpoint(dir, environment));
+    /**
+     * Reads the epochs in the log's directory.
+     *
+     * @param clean whether the log was closed cleanly
+     */
+    static LogEpochs open(File dir, LogEnvironment environment, boolean clean) throws IOException {
+        return new LogEpochs(LogDirNames.parse(dir), new EpochCheckpoint(dir, environment, clean));
     }
 
     @Override

@@ -37,6 +37,9 @@ public final class LogLoader {
     /** The maximum number of splits before loading fails. Each split repairs one segment. */
     private static final int MAX_SPLITS = 1000;
 
+    /** A smaller active segment gets no producer snapshot in recovery: replaying it is as quick as creating a file. */
+    private static final int MIN_SNAPSHOT_SEGMENT_BYTES = 1024 * 1024;
+
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
 
     private final File dir;
@@ -46,7 +49,6 @@ public final class LogLoader {
     private final TopicPartition topicPartition;
     private final LogSegments segments;
     private final SegmentFiles files;
-    private final ProducerStateManager producers;
     private final LogEpochs epochs;
 
     /** Bytes that recovery truncated from segments, by base offset; each segment is recovered once. */
@@ -54,6 +56,9 @@ public final class LogLoader {
 
     /** Producer state that goes from one recovered segment to the next; recreating it would list the directory each time. */
     private Optional<ProducerStateManager> recoveredProducers = Optional.empty();
+
+    /** The state that the log continues with; null until {@link #loadProducers}. */
+    private ProducerStateManager producers;
 
     private boolean truncated;
 
@@ -82,8 +87,7 @@ public final class LogLoader {
         this.topicPartition = LogDirNames.parse(dir);
         this.segments = new Segments(topicPartition);
         this.files = new SegmentFiles(environment, segments);
-        this.producers = newProducers();
-        this.epochs = LogEpochs.open(dir, environment);
+        this.epochs = LogEpochs.open(dir, environment, origin.clean());
     }
 
     /**
@@ -152,11 +156,22 @@ public final class LogLoader {
                 origin.logStartOffset(), segments.firstSegmentBaseOffset().orElseThrow());
         epochs.truncateFromEndAsyncFlush(end);
         epochs.truncateFromStartAsyncFlush(origin.logStartOffset());
-        // Recovery used a separate producer state, and may have replaced snapshot files since this state listed them.
-        producers.removeStraySnapshots(segments.baseOffsets());
-        new ProducerStateLoader(segments, environment.time()).rebuild(producers, logStart, end, origin.clean());
+        loadProducers(logStart, end);
         return new SegmentStore.LoadedLog(
                 logStart, recoveryPoint, new LogOffsetMetadata(end, active.baseOffset(), active.size()));
+    }
+
+    /** Continues with the producer state of the recovery if that has reached the log end, and otherwise loads it. */
+    private void loadProducers(long logStart, long end) throws IOException {
+        Optional<ProducerStateManager> atEnd =
+                recoveredProducers.filter(state -> state.mapEndOffset() == end && end > logStart);
+        producers = atEnd.isPresent() ? atEnd.get() : newProducers();
+        producers.removeStraySnapshots(segments.baseOffsets());
+        if (atEnd.isPresent()) {
+            producers.removeExpiredProducers(environment.time().milliseconds());
+        } else {
+            new ProducerStateLoader(segments, environment.time()).rebuild(producers, logStart, end, origin.clean());
+        }
     }
 
     private ProducerStateManager newProducers() throws IOException {
@@ -227,12 +242,19 @@ public final class LogLoader {
         ProducerStateManager scratch = recoveredProducers.get();
         new ProducerStateLoader(segments, environment.time())
                 .rebuild(scratch, origin.logStartOffset(), segment.baseOffset(), false);
-        int bytes = segment.recover(scratch, Optional.of(epochs));
+        int bytes = new SegmentRecovery(segment, config.indexInterval, scratch, epochs).run();
+        boolean isActive = segments.lastSegment().filter(segment::equals).isPresent();
+        if (!isActive) {
+            segment.offsetIndex().trimToValidSize();
+            segment.timeIndex().trimToValidSize();
+        }
         // Let the producer state drop the completed transactions.
         scratch.onHighWatermarkUpdated(Long.MAX_VALUE);
-        // The snapshot saves reading this segment again. No flush is needed, because the checksum reveals an incomplete
-        // snapshot.
-        Optional<File> unused = scratch.takeSnapshot(false);
+        if (!isActive || segment.size() >= MIN_SNAPSHOT_SEGMENT_BYTES) {
+            // The snapshot saves reading this segment again. No flush is needed, because the checksum reveals an
+            // incomplete snapshot.
+            Optional<File> unused = scratch.takeSnapshot(false);
+        }
         truncatedBytes.merge(segment.baseOffset(), bytes, Math::max);
         truncated |= bytes > 0;
         return bytes;
@@ -271,6 +293,7 @@ public final class LogLoader {
                     segment,
                     topicPartition,
                     e);
+            recoveredProducers = Optional.empty();
             return segment.truncateTo(segment.baseOffset());
         }
     }
@@ -291,12 +314,15 @@ public final class LogLoader {
                 origin.logStartOffset());
         discard(List.copyOf(segments.values()));
         epochs.clearAndFlush();
-        producers.truncateFullyAndStartAt(origin.logStartOffset());
+        newProducers().truncateFullyAndStartAt(origin.logStartOffset());
         return OptionalLong.empty();
     }
 
     private void discard(List<LogSegment> toDelete) throws IOException {
         truncated = true;
+        if (toDelete.isEmpty()) {
+            return;
+        }
         toDelete.forEach(segment -> segments.remove(segment.baseOffset()));
         files.deleteLater(toDelete, dir.getParent(), config.fileDeleteDelayMs);
         deleteSnapshots(toDelete);
@@ -304,6 +330,6 @@ public final class LogLoader {
 
     private void deleteSnapshots(List<LogSegment> gone) throws IOException {
         recoveredProducers = Optional.empty();
-        files.deleteSnapshotsLater(producers, gone, dir.getParent(), config.fileDeleteDelayMs);
+        files.deleteSnapshotsLater(newProducers(), gone, dir.getParent(), config.fileDeleteDelayMs);
     }
 }

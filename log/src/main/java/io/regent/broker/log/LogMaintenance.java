@@ -232,16 +232,14 @@ public final class LogMaintenance {
     void close() throws IOException {
         synchronized (lock) {
             store.requireOpen();
-            producers.takeSnapshot();
+            Optional<File> unused = producers.takeSnapshot(false);
             flushLatestSnapshot();
             epochs.flushPending();
             store.close();
         }
     }
 
-    /**
-     * Flushes the newest producer snapshot, because {@link ProducerStateLoader} writes snapshots without flushing them.
-     */
+    /** Flushes the newest producer snapshot, whenever it was written. */
     private void flushLatestSnapshot() throws IOException {
         OptionalLong latest = producers.latestSnapshotOffset();
         if (latest.isPresent()) {

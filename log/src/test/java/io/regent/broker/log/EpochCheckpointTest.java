@@ -8,12 +8,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EpochCheckpointTest {
     @TempDir
@@ -51,6 +55,64 @@ class EpochCheckpointTest {
 
         assertThat(log.store().recoveryPoint()).isEqualTo(1);
         assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestartDoesNotRewriteUnchangedEpochs(boolean clean) throws IOException {
+        append(log, "1");
+        log.close();
+        Path file = LeaderEpochCheckpointFile.newFile(fixture.dir).toPath();
+        Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+
+        log = fixture.open(config(), new LogLoader.Checkpoints(clean, 0, 0));
+        fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
+        log.close();
+
+        assertThat(Files.getLastModifiedTime(file).toMillis()).isZero();
+    }
+
+    @Test
+    void logsWriteOneAtATimeAndATruncationGoesFirst() throws IOException {
+        append(log, "1");
+        log.flush();
+        fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
+        Path first = checkpointOfNewLeader("other-0");
+        Path second = checkpointOfNewLeader("other-1");
+        log.truncateTo(0);
+
+        fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
+        assertThat(first).isNotEmptyFile();
+        assertThat(onDisk()).isNotEmpty();
+        fixture.scheduler.advance(PacedWrites.PAUSE_MS);
+        assertThat(onDisk()).isEmpty();
+        assertThat(second).isEmptyFile();
+        fixture.scheduler.advance(PacedWrites.PAUSE_MS);
+        assertThat(second).isNotEmptyFile();
+    }
+
+    @Test
+    void aFlushDoesNotWaitForItsTurn() throws IOException {
+        Path other = checkpointOfNewLeader("other-0");
+        append(log, "1");
+        fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
+        assertThat(other).isNotEmptyFile();
+        assertThat(onDisk()).isEmpty();
+
+        log.flush();
+
+        assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 0));
+    }
+
+    private Path checkpointOfNewLeader(String name) throws IOException {
+        PartitionLog other = LogLoader.open(
+                logDir.resolve(name).toFile(),
+                config(),
+                LogLoader.Checkpoints.NEW_LOG,
+                fixture.environment,
+                Optional.empty());
+        other.assignEpochStartOffset(EPOCH, 0);
+        return LeaderEpochCheckpointFile.newFile(other.dir()).toPath();
     }
 
     @Test

@@ -50,6 +50,8 @@ class LogRecoveryTest {
 
     private void kill() {
         log.closeHandlers();
+        // The scheduled tasks die with the process.
+        fixture = new LogFixture(logDir);
     }
 
     private PartitionLog reopen(LogLoader.Checkpoints origin) {
@@ -168,6 +170,7 @@ class LogRecoveryTest {
         append(log, "1", "2");
         log.appendAsLeader(batch("torn"), EPOCH + 1, AppendOrigin.CLIENT);
         int size = log.store().active().size();
+        fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
         kill();
         try (FileChannel channel = FileChannel.open(logFile(0).toPath(), StandardOpenOption.WRITE)) {
             channel.truncate(size - 3L);
@@ -206,6 +209,42 @@ class LogRecoveryTest {
                 .isEqualTo(1);
         assertThat(append(log, idempotent(7, 0, 2, record("a", "3"))).firstOffset())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void producersAndEpochsSurviveASecondKillRightAfterTheRecovery() {
+        append(log, idempotent(7, 0, 0, record("a", "1")));
+        log.appendAsLeader(batch("2"), EPOCH + 1, AppendOrigin.CLIENT);
+        kill();
+        assertThat(reopen(KILLED).store().recoveryPoint()).isZero();
+        kill();
+
+        reopen(KILLED);
+
+        assertThat(log.endOffsetForEpoch(EPOCH).orElseThrow().offset()).isEqualTo(1);
+        assertThat(log.producers().active()).containsOnlyKeys(7L);
+    }
+
+    @Test
+    void recoveryDoesNotReviveAnExpiredProducer() {
+        append(log, idempotent(7, 0, 0, record("a", "1")));
+        kill();
+        fixture.time.sleep(fixture.environment.producerConfig().producerIdExpirationMs());
+
+        assertThat(reopen(KILLED).producers().active()).isEmpty();
+    }
+
+    @Test
+    void recoveryDoesNotReadBatchByBatch() {
+        for (int i = 0; i < 5_000; i++) {
+            append(log, "v");
+        }
+        kill();
+        // The first recovery also reads classes.
+        reopen(KILLED);
+        kill();
+
+        assertThat(Costs.reads(() -> reopen(KILLED))).isLessThan(1_000);
     }
 
     @Test

@@ -53,7 +53,8 @@ class TailCacheTest {
                 own.maxTransactionTimeoutMs(),
                 own.producerConfig(),
                 own.refusals(),
-                cache);
+                cache,
+                own.pacedWrites());
         logs.add(LogLoader.open(
                 fixture.dir, LogFixture.config(), LogLoader.Checkpoints.NEW_LOG, shared, Optional.empty()));
         return logs.getLast();

@@ -131,10 +131,12 @@ public final class LogDirectories {
             return;
         }
         AtomicBoolean allClosed = new AtomicBoolean(true);
+        LogProgress progress = new LogProgress("Closed", dir.path(), inside.size(), environment.time());
         inParallel(inside, threads, log -> {
             if (!flushAndClose(log)) {
                 allClosed.set(false);
             }
+            progress.advance();
         });
         if (dir.isLoaded()) {
             onDisk(dir, "shutting down", () -> finish(dir, inside, allClosed.get(), marker));

@@ -6,6 +6,7 @@ import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.directory.CleanShutdown;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.broker.log.directory.LogProgress;
 import io.regent.metadata.RegistrationMark;
 import java.io.File;
 import java.io.IOException;
@@ -189,8 +190,12 @@ final class LogDirectoryLoading {
                         .name("log-recovery-" + directory.path() + "-", 0)
                         .factory());
         pools.add(pool);
+        LogProgress progress = new LogProgress("Opened", directory.path(), dirs.size(), environment.time());
         for (File dir : dirs) {
-            jobs.add(pool.submit(() -> open(directory, dir, snapshot)));
+            jobs.add(pool.submit(() -> {
+                open(directory, dir, snapshot);
+                progress.advance();
+            }));
         }
     }
 

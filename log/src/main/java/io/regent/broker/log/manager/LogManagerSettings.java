@@ -17,7 +17,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
  * The configuration of a log manager, at start and after each change. Immutable; any thread may read it.
  *
  * @param logDirs the entries of log.dirs; none on a node that stores nothing, where no log can be made
- * @param recoveryThreadsPerDir num.recovery.threads.per.data.dir
+ * @param recoveryThreadsPerDir num.recovery.threads.per.data.dir if it is set, and otherwise the number of cores
  * @param defaultLogConfig what a topic without its own configuration gets
  */
 public record LogManagerSettings(
@@ -59,7 +59,7 @@ public record LogManagerSettings(
                 LogDirList.of(config).stream()
                         .map(dir -> dir.toAbsolutePath().toFile())
                         .toList(),
-                config.getInt(ServerLogConfigs.NUM_RECOVERY_THREADS_PER_DATA_DIR_CONFIG),
+                recoveryThreads(config),
                 new LogConfig(TopicDefaults.of(config)),
                 new Intervals(
                         config.getLong(ServerLogConfigs.LOG_INITIAL_TASK_DELAY_MS_CONFIG),
@@ -84,6 +84,13 @@ public record LogManagerSettings(
     /** A topic's configuration: its own settings over the broker's defaults. */
     public LogConfig topicConfig(Properties overrides) {
         return LogConfig.fromProps(defaultLogConfig.originals(), overrides);
+    }
+
+    private static int recoveryThreads(AbstractConfig config) {
+        String key = ServerLogConfigs.NUM_RECOVERY_THREADS_PER_DATA_DIR_CONFIG;
+        return config.originals().containsKey(key)
+                ? config.getInt(key)
+                : Runtime.getRuntime().availableProcessors();
     }
 
     private static CleanerConfig cleaner(AbstractConfig config) {

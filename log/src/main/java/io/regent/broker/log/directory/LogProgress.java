@@ -1,0 +1,38 @@
+package io.regent.broker.log.directory;
+
+import org.apache.kafka.common.utils.Time;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs every few seconds how many of a directory's logs are opened or closed. Any thread may call it. */
+public final class LogProgress {
+    private static final long INTERVAL_MS = 5_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogProgress.class);
+
+    private final String verb;
+    private final String logDir;
+    private final int total;
+    private final Time time;
+    private int done;
+    private long reportedMs;
+
+    /** @param verb the first word of each line */
+    public LogProgress(String verb, String logDir, int total, Time time) {
+        this.verb = verb;
+        this.logDir = logDir;
+        this.total = total;
+        this.time = time;
+        this.reportedMs = time.hiResClockMs();
+    }
+
+    /** Counts one more log. */
+    public synchronized void advance() {
+        done++;
+        long nowMs = time.hiResClockMs();
+        if (nowMs - reportedMs >= INTERVAL_MS) {
+            reportedMs = nowMs;
+            LOG.info("{} {} of {} logs in {}", verb, done, total, logDir);
+        }
+    }
+}

@@ -63,6 +63,7 @@ import io.regent.broker.group.GroupSettings;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.metadata.SuspectLeaders;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.plugin.Policies;
@@ -220,7 +221,12 @@ public final class BrokerApis implements AutoCloseable {
         router.register(
                 ApiKeys.FIND_COORDINATOR,
                 Rule.IN_HANDLER,
-                new FindCoordinatorHandler(groups, components.transactions().requests(), metadata, creation));
+                new FindCoordinatorHandler(
+                        groups,
+                        components.transactions().requests(),
+                        metadata,
+                        new SuspectLeaders(metadata, controller::isSuspectedDead),
+                        creation));
         new GroupMembershipHandler(groups).register(router);
         new ModernGroupsHandler(groups, components.features(), new StreamsTopicCreation(remote::createTopics))
                 .register(router);

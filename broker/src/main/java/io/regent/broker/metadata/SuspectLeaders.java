@@ -3,11 +3,14 @@ package io.regent.broker.metadata;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /**
- * Delays a Metadata response for a moment while it would name a leader that is probably dead.
+ * Delays a Metadata or FindCoordinator response for a moment while it would name a leader that is probably dead.
  *
  * <p>A client requests metadata at the moment when its connection to a leader breaks. An immediate response still names
  * the old leader, and a Java client then backs off, longer each time (KIP-580). A response a moment later names the new
@@ -43,23 +46,30 @@ public final class SuspectLeaders {
      * @return completes at once when there is nothing to wait for, else on a thread of its own; it never fails
      */
     public CompletableFuture<Void> awaitFailover(Supplier<Collection<String>> topics) {
-        return awaitFailover(topics, patienceMs);
+        return await(
+                now -> topics.get().stream()
+                        .map(now::topic)
+                        .flatMap(Optional::stream)
+                        .flatMap(TopicMetadata::partitions),
+                patienceMs);
     }
 
-    private CompletableFuture<Void> awaitFailover(Supplier<Collection<String>> topics, long leftMs) {
-        if (leftMs <= 0 || !isMoving(metadata.current(), topics)) {
+    /** As {@link #awaitFailover}, for single partitions. */
+    public CompletableFuture<Void> awaitFailoverOf(Collection<TopicPartition> partitions) {
+        return await(now -> partitions.stream().map(now::partition).flatMap(Optional::stream), patienceMs);
+    }
+
+    private CompletableFuture<Void> await(
+            Function<MetadataSnapshot, Stream<PartitionMetadata>> partitions, long leftMs) {
+        if (leftMs <= 0 || !isMoving(partitions.apply(metadata.current()))) {
             return CompletableFuture.completedFuture(null);
         }
         // Not on the controller's thread, which must not be held up by the responses to many clients.
-        return metadata.await(now -> !isMoving(now, topics), LOOK_MS)
-                .thenComposeAsync(now -> awaitFailover(topics, leftMs - LOOK_MS));
+        return metadata.await(now -> !isMoving(partitions.apply(now)), LOOK_MS)
+                .thenComposeAsync(now -> await(partitions, leftMs - LOOK_MS));
     }
 
-    private boolean isMoving(MetadataSnapshot now, Supplier<Collection<String>> topics) {
-        return topics.get().stream()
-                .map(now::topic)
-                .flatMap(Optional::stream)
-                .flatMap(TopicMetadata::partitions)
-                .anyMatch(partition -> partition.hasLeader() && suspect.test(partition.leader()));
+    private boolean isMoving(Stream<PartitionMetadata> partitions) {
+        return partitions.anyMatch(partition -> partition.hasLeader() && suspect.test(partition.leader()));
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataBroker;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
@@ -91,5 +92,18 @@ class SuspectLeadersTest {
         new SuspectLeaders(cache, suspects::contains)
                 .awaitFailover(() -> List.of("orders"))
                 .get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aSinglePartitionWaitsOnlyForItsOwnLeader() throws Exception {
+        suspects.add(1);
+        assertThat(leaders.awaitFailoverOf(List.of(new TopicPartition("bills", 0), new TopicPartition("orders", 1))))
+                .isDone();
+        CompletableFuture<Void> settled = leaders.awaitFailoverOf(List.of(new TopicPartition("orders", 0)));
+        assertThat(settled).isNotDone();
+
+        lead("orders", 2, 5);
+
+        settled.get(10, TimeUnit.SECONDS);
     }
 }

@@ -1,16 +1,20 @@
 package io.regent.broker.api.group;
 
+import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.topic.AutoTopicCreation;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.metadata.SuspectLeaders;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.txn.TransactionRequests;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -31,7 +35,11 @@ import org.apache.kafka.common.resource.ResourceType;
  * <p>Any request thread may call it. Requests for coordinators of share groups get an error.
  */
 public record FindCoordinatorHandler(
-        GroupRequests groups, TransactionRequests transactions, MetadataCache metadata, AutoTopicCreation creation)
+        GroupRequests groups,
+        TransactionRequests transactions,
+        MetadataCache metadata,
+        SuspectLeaders leaders,
+        AutoTopicCreation creation)
         implements RequestHandler {
     private static final short FIRST_WITH_BATCHES = 4;
     private static final short FIRST_WITH_SHARE_GROUPS = 6;
@@ -40,6 +48,27 @@ public record FindCoordinatorHandler(
     public void handle(Request request) {
         FindCoordinatorRequest body = request.body(FindCoordinatorRequest.class);
 
+        // A client that is sent to a dead coordinator backs off for up to a second.
+        Responses.sendWhenDone(
+                leaders.awaitFailoverOf(partitionsOf(body)), request, settled -> responseTo(body, request));
+    }
+
+    private Set<TopicPartition> partitionsOf(FindCoordinatorRequest body) {
+        boolean ofGroups = body.data().keyType() == CoordinatorType.GROUP.id();
+        String topic = ofGroups ? Topic.GROUP_METADATA_TOPIC_NAME : Topic.TRANSACTION_STATE_TOPIC_NAME;
+        if (!metadata.current().contains(topic)) {
+            return Set.of();
+        }
+        List<String> keys = body.version() >= FIRST_WITH_BATCHES
+                ? body.data().coordinatorKeys()
+                : List.of(body.data().key());
+        return keys.stream()
+                .map(key ->
+                        new TopicPartition(topic, ofGroups ? groups.partitionFor(key) : transactions.partitionFor(key)))
+                .collect(Collectors.toSet());
+    }
+
+    private FindCoordinatorResponse responseTo(FindCoordinatorRequest body, Request request) {
         byte type = body.data().keyType();
         FindCoordinatorResponseData response = new FindCoordinatorResponseData();
         if (body.version() >= FIRST_WITH_BATCHES) {
@@ -56,7 +85,7 @@ public record FindCoordinatorHandler(
                     .setHost(found.host())
                     .setPort(found.port());
         }
-        request.reply(new FindCoordinatorResponse(response));
+        return new FindCoordinatorResponse(response);
     }
 
     private Coordinator find(byte type, String key, Request request) {

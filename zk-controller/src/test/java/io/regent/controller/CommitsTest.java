@@ -85,6 +85,25 @@ class CommitsTest {
     }
 
     @Test
+    void theTopicsOfCoordinatorsAreInTheFirstCommitEvenIfTheyOnlyLoseAFollower() {
+        List<TopicImage> topics = List.of(
+                topic("Led", 1000, Replicas.of(1, 2, 3)),
+                topic("__consumer_offsets", 50, Replicas.of(2, 1, 3)),
+                topic("__transaction_state", 50, Replicas.of(1, 2, 3)));
+        ClusterImage image = ClusterImage.of(BROKERS, topics, Set.of());
+
+        Decision decision = controller.step(image, new Event.BrokersObserved(BROKERS.subList(1, 3)));
+
+        Commit first = commits(decision).stream()
+                .filter(c -> !c.writes().isEmpty())
+                .findFirst()
+                .orElseThrow();
+        assertThat(first.writes())
+                .filteredOn(write -> write.path().startsWith("/brokers/topics/__"))
+                .hasSize(100);
+    }
+
+    @Test
     void onlyACommitWithoutALeaderChangeCountsAsOneOfFollowers() {
         List<TopicImage> topics =
                 List.of(topic("followed", 1000, Replicas.of(2, 1, 3)), topic("led", 700, Replicas.of(1, 2, 3)));

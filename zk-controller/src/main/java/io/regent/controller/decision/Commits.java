@@ -14,6 +14,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  * decision, by one thread.
  *
  * <p>The active controller and the live brokers are announced first, as this needs no write. Topics follow, each before
- * its partitions. Partitions that get a new leader go first, because clients cannot write to them until then. Then come
+ * its partitions. The coordinators' topics go first, and then the partitions that get a new leader. Then come
  * the requested reassignments, deleted topics, the known brokers, the cluster-wide znodes, and the admin requests and
  * notifications that are handled. All other announcements follow, and last the throttles and progress of a plan.
  */
@@ -37,6 +38,9 @@ public final class Commits implements Iterator<Commit> {
 
     /** The fewest partitions in a portion. With fewer, the overhead of a request exceeds the work that it carries. */
     private static final int SMALLEST_PORTION = 8;
+
+    /** Every group and transaction waits for these topics, also for their partitions that have only lost a follower. */
+    private static final Set<String> COORDINATOR_TOPICS = Set.of("__consumer_offsets", "__transaction_state");
 
     private final int portion;
     private final ClusterDelta delta;
@@ -73,8 +77,8 @@ public final class Commits implements Iterator<Commit> {
                         Stream.<Runnable>of(() -> add(List.of(), notifications.controllerAndBrokers())),
                         Stream.<Runnable>of(() -> put(ZnodeChanges.ofKnownBrokersExcept(restarted, delta))),
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofFormerOrders(delta), notifications.none())),
-                        delta.topics().stream().<Runnable>map(name -> () -> addTopic(name)),
-                        delta.topics().stream().<Runnable>map(name -> () -> addPartitions(name, false)),
+                        topics(COORDINATOR_TOPICS::contains),
+                        topics(name -> !COORDINATOR_TOPICS.contains(name)),
                         Stream.<Runnable>of(this::close),
                         // A requested reassignment is removed only after all of its effects are written.
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofRequests(delta), notifications.none())),
@@ -120,6 +124,13 @@ public final class Commits implements Iterator<Commit> {
             throw new NoSuchElementException("the decision has no more commits");
         }
         return made.remove();
+    }
+
+    private Stream<Runnable> topics(Predicate<String> isIncluded) {
+        List<String> names = delta.topics().stream().filter(isIncluded).toList();
+        return Stream.concat(
+                names.stream().<Runnable>map(name -> () -> addTopic(name)),
+                names.stream().<Runnable>map(name -> () -> addPartitions(name, false)));
     }
 
     private void addTopic(String name) {

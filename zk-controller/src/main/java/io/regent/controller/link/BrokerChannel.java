@@ -432,12 +432,12 @@ final class BrokerChannel {
     }
 
     /**
-     * Whether metadata waits until the other brokers have theirs. This node's own broker gets a large amount of
-     * metadata last: it would compete with the controller for processors, and already has most of the metadata from the
-     * last term.
+     * Whether metadata waits until the other brokers have theirs. This node gets a large amount of metadata last,
+     * since applying it competes with the controller for processors. But a node with replicas has clients, which wait
+     * for its metadata to find the new leaders.
      */
     private boolean yieldsToOthers() {
-        return isOwn() && outbox.hasMuchMetadata();
+        return isOwn() && outbox.hasMuchMetadata() && !outbox.brokerHasReplicas();
     }
 
     private boolean isOwn() {

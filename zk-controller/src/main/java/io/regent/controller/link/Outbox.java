@@ -273,6 +273,10 @@ final class Outbox {
         return metadataSinceQuiet >= MUCH_METADATA && (!metadata.isEmpty() || hasDeletions());
     }
 
+    boolean brokerHasReplicas() {
+        return newest.hostsAny(brokerId);
+    }
+
     /** No broker has had anything queued for a while. Metadata is counted from zero again. */
     void quietPeriodBegan() {
         metadataSinceQuiet = 0;

@@ -314,7 +314,7 @@ class BrokerChannelsTest {
     }
 
     @Test
-    void theControllersOwnBrokerGetsLargeMetadataAfterTheOthers() throws Exception {
+    void aControllerWithoutReplicasGetsLargeMetadataAfterTheOthers() throws Exception {
         try (FakeBroker own = new FakeBroker()) {
             Stopwatch waited = Stopwatch.createStarted();
             List<Integer> order = announceMuchMetadata(own);

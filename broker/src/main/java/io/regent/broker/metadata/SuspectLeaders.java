@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class SuspectLeaders {
     /** Longer than the election of new leaders takes, even after one of ZooKeeper's. After that a client is better served by another broker. */
-    static final long MAX_DELAY_MS = 1_000;
+    static final long MAX_DELAY_MS = 2_000;
 
     /** How often it checks whether a suspect is alive after all, which no UpdateMetadata reports. */
     private static final long LOOK_MS = 50;
@@ -61,15 +61,24 @@ public final class SuspectLeaders {
 
     private CompletableFuture<Void> await(
             Function<MetadataSnapshot, Stream<PartitionMetadata>> partitions, long leftMs) {
-        if (leftMs <= 0 || !isMoving(partitions.apply(metadata.current()))) {
+        if (leftMs <= 0 || !isMoving(metadata.current(), partitions)) {
             return CompletableFuture.completedFuture(null);
         }
         // Not on the controller's thread, which must not be held up by the responses to many clients.
-        return metadata.await(now -> !isMoving(partitions.apply(now)), LOOK_MS)
+        return metadata.await(now -> !isMoving(now, partitions), LOOK_MS)
                 .thenComposeAsync(now -> await(partitions, leftMs - LOOK_MS));
     }
 
-    private boolean isMoving(Stream<PartitionMetadata> partitions) {
-        return partitions.anyMatch(partition -> partition.hasLeader() && suspect.test(partition.leader()));
+    private boolean isMoving(MetadataSnapshot now, Function<MetadataSnapshot, Stream<PartitionMetadata>> partitions) {
+        return partitions
+                .apply(now)
+                .filter(PartitionMetadata::hasLeader)
+                .anyMatch(partition -> suspect.test(partition.leader()) || awaitsSuccessor(now, partition));
+    }
+
+    /** The controller announces a death before the new leaders, which can follow much later in a large or slow cluster. */
+    private static boolean awaitsSuccessor(MetadataSnapshot now, PartitionMetadata partition) {
+        return now.broker(partition.leader()).isEmpty()
+                && partition.isr().stream().anyMatch(id -> now.broker(id).isPresent());
     }
 }

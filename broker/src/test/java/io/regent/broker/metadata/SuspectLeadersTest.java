@@ -23,6 +23,8 @@ class SuspectLeadersTest {
     private final Set<Integer> suspects = ConcurrentHashMap.newKeySet();
     private final SuspectLeaders leaders = new SuspectLeaders(cache, suspects::contains, 60_000);
 
+    private List<Integer> live = List.of(1, 2);
+
     @BeforeEach
     void twoTopics() {
         lead("orders", 1, 4);
@@ -39,7 +41,15 @@ class SuspectLeadersTest {
                 .setReplicas(List.of(1, 2))
                 .setOfflineReplicas(List.of());
         var unused = cache.update(new UpdateMetadataRequest.Builder(
-                        (short) 8, 7, 3, 100, List.of(state), List.of(new UpdateMetadataBroker().setId(2)), IDS)
+                        (short) 8,
+                        7,
+                        3,
+                        100,
+                        List.of(state),
+                        live.stream()
+                                .map(id -> new UpdateMetadataBroker().setId(id))
+                                .toList(),
+                        IDS)
                 .build());
     }
 
@@ -104,6 +114,21 @@ class SuspectLeadersTest {
 
         lead("orders", 2, 5);
 
+        settled.get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aLeaderThatIsAnnouncedAsDeadIsWaitedForOnlyIfAMemberOfTheIsrCanReplaceIt() throws Exception {
+        live = List.of(3);
+        lead("orders", 1, 4);
+        assertThat(leaders.awaitFailover(() -> List.of("orders"))).isDone();
+
+        live = List.of(2);
+        lead("orders", 1, 4);
+        CompletableFuture<Void> settled = leaders.awaitFailover(() -> List.of("orders"));
+        assertThat(settled).isNotDone();
+
+        lead("orders", 2, 5);
         settled.get(10, TimeUnit.SECONDS);
     }
 }

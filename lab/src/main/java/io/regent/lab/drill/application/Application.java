@@ -117,19 +117,22 @@ public final class Application implements AutoCloseable {
     private void repeat(Client client) {
         while (!closed) {
             long next = System.nanoTime() + stepNanos();
-            attempt(client::step);
-            LockSupport.parkNanos(next - System.nanoTime());
+            if (!attempt(client::step) || !client.pacesItself()) {
+                LockSupport.parkNanos(next - System.nanoTime());
+            }
         }
         // An interrupted client would not wait for its own threads to end.
         var unused = Thread.interrupted();
         attempt(client::close);
     }
 
-    private void attempt(Runnable call) {
+    private boolean attempt(Runnable call) {
         try {
             call.run();
+            return true;
         } catch (KafkaException | IllegalStateException e) {
             lastError = e.toString();
+            return false;
         }
     }
 

@@ -6,6 +6,11 @@ import java.util.Map;
 interface Client extends AutoCloseable {
     void step();
 
+    /** Whether a step waits for records itself. A rest between such steps would lengthen the pauses. */
+    default boolean pacesItself() {
+        return false;
+    }
+
     /** Any thread may read the meters. */
     Map<Activity, PauseMeter> meters();
 

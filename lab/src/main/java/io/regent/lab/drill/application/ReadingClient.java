@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  * an offset of a partition that it does not read. Any thread may request that check, and take the counts.
  */
 final class ReadingClient implements Client, ConsumerRebalanceListener {
-    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration POLL = Duration.ofMillis(200);
 
     private final Consumer<byte[], byte[]> consumer;
     private final TopicPartition markerPartition;
@@ -56,6 +56,11 @@ final class ReadingClient implements Client, ConsumerRebalanceListener {
                 checkAndAdvanceMarker();
             }
         }
+    }
+
+    @Override
+    public boolean pacesItself() {
+        return true;
     }
 
     private void checkAndAdvanceMarker() {

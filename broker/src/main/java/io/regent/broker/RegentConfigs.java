@@ -122,6 +122,12 @@ public final class RegentConfigs {
     private static final String HEALING_BYTES_PER_SECOND_DOC =
             "The most that each broker sends, and receives, for a healing plan, in bytes per second.";
 
+    public static final String COORDINATOR_STANDBY_MAX_BYTES_CONFIG = "regent.coordinator.standby.max.bytes";
+    private static final String COORDINATOR_STANDBY_MAX_BYTES_DOC =
+            "The memory in which a broker keeps the last value of each key of its replicas of __consumer_offsets and"
+                    + " __transaction_state, in bytes. It uses an eighth of the heap at most. A partition that does not"
+                    + " fit is replayed from its log after an election, which takes longer. With 0, all are.";
+
     public static final String FEATURES_AUTO_ENABLE_CONFIG = "regent.features.auto.enable";
     private static final String FEATURES_AUTO_ENABLE_DOC =
             "Whether the first client that needs group.version or streams.version enables that feature, if the controller"
@@ -243,6 +249,13 @@ public final class RegentConfigs {
                         ConfigDef.Range.atLeast(1),
                         ConfigDef.Importance.LOW,
                         HEALING_BYTES_PER_SECOND_DOC)
+                .define(
+                        COORDINATOR_STANDBY_MAX_BYTES_CONFIG,
+                        ConfigDef.Type.LONG,
+                        256L << 20,
+                        ConfigDef.Range.atLeast(0),
+                        ConfigDef.Importance.LOW,
+                        COORDINATOR_STANDBY_MAX_BYTES_DOC)
                 .define(
                         FEATURES_AUTO_ENABLE_CONFIG,
                         ConfigDef.Type.BOOLEAN,

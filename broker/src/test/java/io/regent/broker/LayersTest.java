@@ -23,6 +23,7 @@ class LayersTest {
                         "io.regent.broker.log.directory",
                         "io.regent.broker.log.cleaner",
                         "io.regent.broker.log.manager",
+                        "io.regent.broker.standby",
                         "io.regent.broker.group",
                         "io.regent.broker.txn",
                         "io.regent.broker.config",

@@ -72,6 +72,8 @@ import io.regent.broker.security.acl.Authorizers;
 import io.regent.broker.security.tls.CertificateChecks;
 import io.regent.broker.security.tls.CertificateExpiry;
 import io.regent.broker.security.token.DelegationTokens;
+import io.regent.broker.standby.StandbyLogs;
+import io.regent.broker.standby.StandbyMetrics;
 import io.regent.broker.txn.ProducerIds;
 import io.regent.common.EssentialThreads;
 import io.regent.common.MonotonicTime;
@@ -581,10 +583,17 @@ public final class BrokerAssembly {
             RemoteCluster remote,
             Metrics sensors,
             GroupContext context) {
+        StandbyLogs standby = new StandbyLogs(
+                partition -> replicas.partitions().find(partition).flatMap(replica -> replica.log()),
+                StandbyLogs.withinHeap(config.getLong(RegentConfigs.COORDINATOR_STANDBY_MAX_BYTES_CONFIG)),
+                Time.SYSTEM);
+        parts.push("coordinator standby", standby);
+        parts.push("coordinator standby metrics", new StandbyMetrics(standby));
         LocalGroupCoordinator groups = new LocalGroupCoordinator(
                 self.id(),
                 new GroupSettings(config, KeysWithoutEffect::hasEffect),
                 new ReplicaOffsetsTopic(replicas.partitions(), replicas.appends()),
+                standby,
                 sensors,
                 KafkaYammerMetrics.defaultRegistry(),
                 context);
@@ -602,6 +611,7 @@ public final class BrokerAssembly {
                         self.outgoing(),
                         initial.transactionPartitions(),
                         replicas,
+                        standby,
                         metadata,
                         groups.requests(),
                         new ProducerIds(remote::reserveProducerIds),

@@ -7,6 +7,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.PartitionListener;
 import io.regent.broker.replica.control.LeadershipListener;
 import io.regent.broker.replica.control.ReplicaManager;
+import io.regent.broker.standby.StandbyLogs;
 import io.regent.broker.txn.ProducerIds;
 import io.regent.broker.txn.TransactionCoordinator;
 import io.regent.broker.txn.TransactionRequests;
@@ -49,6 +50,7 @@ public final class TransactionService implements LeadershipListener, AutoCloseab
             OutgoingSecurity outgoing,
             int partitionCount,
             ReplicaManager replicas,
+            StandbyLogs standby,
             MetadataCache metadata,
             GroupRequests groups,
             ProducerIds producerIds,
@@ -76,6 +78,7 @@ public final class TransactionService implements LeadershipListener, AutoCloseab
                         environment.partitionCount(),
                         log,
                         log::leaderLog,
+                        environment.standby(),
                         new MetadataLeaders(environment.metadata(), environment.partitionsOf()),
                         this::sendMarkers,
                         environment.producerIds()));

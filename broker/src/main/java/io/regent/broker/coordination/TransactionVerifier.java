@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -43,6 +44,9 @@ public final class TransactionVerifier implements AutoCloseable {
     public record Verified(Map<TopicPartition, Errors> refused, Map<TopicPartition, VerificationGuard> guards) {
         static final Verified NOTHING_TO_VERIFY = new Verified(Map.of(), Map.of());
     }
+
+    /** How long a verification waits for the successor of a coordinator that is unreachable or has resigned. */
+    private static final long FAILOVER_WAIT_MS = 500;
 
     private final int brokerId;
     private final ListenerName interBrokerListener;
@@ -84,7 +88,7 @@ public final class TransactionVerifier implements AutoCloseable {
         if (guards.isEmpty()) {
             return CompletableFuture.completedFuture(Verified.NOTHING_TO_VERIFY);
         }
-        return ask(transactionalId, producer, guards.keySet()).thenApply(errors -> {
+        return askThroughFailover(transactionalId, producer, guards.keySet()).thenApply(errors -> {
             Map<TopicPartition, Errors> refused = new HashMap<>(errors);
             refused.values().removeIf(error -> error == Errors.NONE);
             return new Verified(refused, guards);
@@ -102,6 +106,20 @@ public final class TransactionVerifier implements AutoCloseable {
         return replica.log()
                 .map(log -> log.producers().startVerification(producer.producerId, sequence, producer.epoch))
                 .filter(guard -> replica.isLeader() && !guard.equals(VerificationGuard.SENTINEL));
+    }
+
+    /** Asks the successor of a lost coordinator, since a refused producer would back off for longer each time. */
+    private CompletableFuture<Map<TopicPartition, Errors>> askThroughFailover(
+            String transactionalId, ProducerIdAndEpoch producer, Set<TopicPartition> unknown) {
+        int asked = coordinatorId(metadata.current(), transactionalId);
+        Predicate<MetadataSnapshot> hasMoved = now -> coordinatorId(now, transactionalId) != asked;
+        return ask(transactionalId, producer, unknown).thenCompose(errors -> {
+            if (!errors.containsValue(Errors.NETWORK_EXCEPTION) && !errors.containsValue(Errors.NOT_COORDINATOR)) {
+                return CompletableFuture.completedFuture(errors);
+            }
+            return metadata.await(hasMoved, FAILOVER_WAIT_MS)
+                    .thenCompose(now -> ask(transactionalId, producer, unknown));
+        });
     }
 
     private CompletableFuture<Map<TopicPartition, Errors>> ask(

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -240,10 +242,39 @@ class RoleChangeTest {
 
         broker.announce(STATE, 3);
 
-        assertThat(errors(records)).containsOnly(Errors.NOT_ENOUGH_REPLICAS);
-        assertThat(errors(offsets)).containsOnly(Errors.COORDINATOR_LOAD_IN_PROGRESS);
-        assertThat(errors(produce(LATEST_PRODUCE, Map.of(ORDERS, 0)))).containsOnly(Errors.NONE);
-        assertThat(errors(commitOffset((short) 3))).containsOnly(Errors.NONE);
+        assertThat(errors(records)).containsOnly(Errors.NONE);
+        assertThat(errors(offsets)).containsOnly(Errors.NONE);
+    }
+
+    @Test
+    void aGroupRequestThatArrivesJustBeforeTheElectionIsServed() {
+        var request = new OffsetFetchRequestGroup().setGroupId("any");
+        awaitServedEarly(
+                OFFSETS, () -> broker.groups.requests().fetch(request, false).thenApply(group -> group.errorCode()));
+    }
+
+    @Test
+    void aTransactionRequestThatArrivesJustBeforeTheElectionIsServed() {
+        awaitServedEarly(
+                STATE,
+                () -> requests()
+                        .initProducerId(ID, 60_000, Optional.empty())
+                        .thenApply(producer -> producer.errorCode()));
+    }
+
+    /** A slow machine may miss the bound of the wait, so this tries again once the follower waits again. */
+    private void awaitServedEarly(TopicPartition partition, Supplier<CompletableFuture<Short>> request) {
+        broker.follow(partition);
+        await().pollDelay(Duration.ofMillis(50))
+                .pollInterval(Duration.ofSeconds(3))
+                .atMost(SOON)
+                .until(() -> {
+                    CompletableFuture<Short> early = request.get();
+                    broker.lead(partition);
+                    Errors error = Errors.forCode(get(early));
+                    broker.follow(partition);
+                    return error == Errors.NONE;
+                });
     }
 
     /** Apache Kafka's coordinator repeats a marker after few errors only. */

@@ -16,6 +16,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Request;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.control.TestBroker;
+import io.regent.broker.standby.StandbyLogs;
 import io.regent.broker.txn.ProducerIds;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -47,6 +48,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.StopReplicaRequest;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * Broker 1 with real logs, both coordinators and the handlers that verify transactions. The test plays the controller;
@@ -72,7 +74,8 @@ final class TransactionalBroker implements AutoCloseable {
     private final TestBroker broker;
     private final List<Node> nodes = new ArrayList<>();
     private final Metrics metrics = new Metrics();
-    private final LocalGroupCoordinator groups;
+    final LocalGroupCoordinator groups;
+    private final StandbyLogs standby;
     private final ApiRouter router;
     private int epoch;
 
@@ -88,10 +91,15 @@ final class TransactionalBroker implements AutoCloseable {
                 "offsets.commit.timeout.ms", Integer.toString(TIMEOUT_MS)));
         ReplicaManager replicas = broker.replicas;
         MetadataCache metadata = broker.context.metadata();
+        standby = new StandbyLogs(
+                partition -> replicas.partitions().find(partition).flatMap(replica -> replica.log()),
+                Long.MAX_VALUE,
+                Time.SYSTEM);
         groups = new LocalGroupCoordinator(
                 ID,
                 new GroupSettings(config, KeysWithoutEffect::hasEffect),
                 new ReplicaOffsetsTopic(replicas.partitions(), replicas.appends()),
+                standby,
                 metrics,
                 new MetricsRegistry(),
                 MetadataGroupContext.of(new MetadataCache()));
@@ -103,6 +111,7 @@ final class TransactionalBroker implements AutoCloseable {
                         TestBroker.OUTGOING,
                         1,
                         replicas,
+                        standby,
                         metadata,
                         groups.requests(),
                         new ProducerIds(() -> CompletableFuture.completedFuture(new ProducerIds.Block(0, 999))),
@@ -235,6 +244,7 @@ final class TransactionalBroker implements AutoCloseable {
     public void close() throws Exception {
         transactions.close();
         groups.close();
+        standby.close();
         metrics.close();
         broker.close();
     }

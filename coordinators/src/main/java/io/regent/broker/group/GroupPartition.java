@@ -12,6 +12,7 @@ import io.regent.kafka4.coordinator.common.runtime.CoordinatorExecutorImpl;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorMetadataImage;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorShardBuilder;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
 import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
 import io.regent.kafka4.timeline.SnapshotRegistry;
@@ -102,6 +103,8 @@ final class GroupPartition {
      */
     private volatile CoordinatorMetadataImage topics = CoordinatorMetadataImage.EMPTY;
 
+    private final CompletableFuture<Void> loadEnded = new CompletableFuture<>();
+
     private volatile boolean resigned;
     private volatile CoordinatorState state = CoordinatorState.INITIAL;
 
@@ -114,15 +117,9 @@ final class GroupPartition {
         this.tasks = new CoordinatorExecutorImpl<>(
                 context, environment.background(), (name, task) -> read(shard -> runUnrequested(task::generate)));
         SnapshotRegistry snapshots = new SnapshotRegistry(context);
-        this.groups = new GroupCoordinatorShard.Builder(
-                        environment.settings().shard().coordinator(),
-                        environment.settings().shard().groups())
-                .withAuthorizerPlugin(RegexAuthorizer.of(environment.context()))
+        this.groups = shardBuilder(environment, context, timers)
                 .withExecutor(tasks)
-                .withLogContext(context)
                 .withSnapshotRegistry(snapshots)
-                .withTime(environment.time())
-                .withTimer(timers)
                 .withCoordinatorMetrics(environment.groupMetrics().shards())
                 .withTopicPartition(Relocated.partition(id))
                 .build();
@@ -135,6 +132,17 @@ final class GroupPartition {
                 this::submitIfActive,
                 kinds -> environment.groupMetrics().setGroups(id.partition(), kinds));
         changeState(CoordinatorState.LOADING);
+    }
+
+    static CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> shardBuilder(
+            Environment environment, LogContext context, GroupTimers timers) {
+        return new GroupCoordinatorShard.Builder(
+                        environment.settings().shard().coordinator(),
+                        environment.settings().shard().groups())
+                .withAuthorizerPlugin(RegexAuthorizer.of(environment.context()))
+                .withLogContext(context)
+                .withTime(environment.time())
+                .withTimer(timers);
     }
 
     TopicPartition id() {
@@ -168,6 +176,11 @@ final class GroupPartition {
 
     boolean hasResigned() {
         return resigned;
+    }
+
+    /** Runs an action when the partition becomes ACTIVE or FAILED. */
+    void afterLoad(Runnable action) {
+        var unused = loadEnded.thenRun(action);
     }
 
     boolean hasFailed() {
@@ -283,6 +296,9 @@ final class GroupPartition {
     private void changeState(CoordinatorState next) {
         environment.runtimeMetrics().recordPartitionStateChange(state, next);
         state = next;
+        if (next == CoordinatorState.ACTIVE || next == CoordinatorState.FAILED) {
+            loadEnded.complete(null);
+        }
     }
 
     /** Reads the current state of the groups. */

@@ -2,6 +2,9 @@ package io.regent.broker.group;
 
 import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.standby.CompactedLog;
+import io.regent.broker.standby.KeptRecord;
+import io.regent.broker.standby.StandbyLogs;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.common.runtime.Deserializer.UnknownRecordTypeException;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;
@@ -10,7 +13,11 @@ import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
 import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
 import io.regent.kafka4.server.common.ApiMessageAndVersion;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -21,14 +28,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the groups of a partition of {@code __consumer_offsets} by replaying its log. Used once, by one thread.
+ * Loads the groups of a partition of {@code __consumer_offsets} by replaying what {@link StandbyLogs} has kept of
+ * it, or else its log. Used once, by one thread.
  *
  * <p>Unreadable records are skipped. Loading stops when this broker resigns from the partition.
  */
 final class GroupRecordLoader {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRecordLoader.class);
 
-    private final OffsetsTopic partitions;
+    private final Function<TopicPartition, Optional<PartitionLog>> leaderLogs;
+    private final StandbyLogs standby;
     private final GroupPartition target;
     private final GroupCoordinatorShard groups;
     private final LogScan scan;
@@ -38,8 +47,13 @@ final class GroupRecordLoader {
     private long skipped;
 
     /** @param bufferBytes offsets.load.buffer.size */
-    GroupRecordLoader(OffsetsTopic partitions, GroupPartition target, int bufferBytes) {
-        this.partitions = partitions;
+    GroupRecordLoader(
+            Function<TopicPartition, Optional<PartitionLog>> leaderLogs,
+            StandbyLogs standby,
+            GroupPartition target,
+            int bufferBytes) {
+        this.standby = standby;
+        this.leaderLogs = leaderLogs;
         this.target = target;
         this.groups = target.loading();
         this.scan = new LogScan(this::leaderLog, bufferBytes);
@@ -53,12 +67,11 @@ final class GroupRecordLoader {
      */
     long load() throws IOException {
         highWatermark = leaderLog().highWatermark();
-        MemoryRecords read = scan.next();
-        while (!target.hasResigned() && read.sizeInBytes() > 0) {
-            for (RecordBatch batch : read.batches()) {
-                records += LogScan.forEachRecord(batch, entry -> replay(batch, entry));
-            }
-            read = scan.next();
+        Optional<List<Parsed>> kept = standby.readToEnd(leaderLog()).flatMap(this::parse);
+        if (kept.isPresent()) {
+            kept.get().forEach(this::replayKept);
+        } else {
+            replayLog();
         }
         if (skipped > 0) {
             LOG.warn("Skipped {} of {} records in {} because they are unreadable", skipped, records, target.id());
@@ -66,9 +79,45 @@ final class GroupRecordLoader {
         return records;
     }
 
+    private record Parsed(KeptRecord kept, CoordinatorRecord change) {}
+
+    /** Returns nothing if a record is unreadable, since the log may have an earlier value of its key. */
+    private Optional<List<Parsed>> parse(CompactedLog compacted) {
+        List<Parsed> parsed = new ArrayList<>();
+        for (KeptRecord kept : compacted.records()) {
+            try {
+                parsed.add(new Parsed(kept, serde.deserialize(kept.key(), kept.value())));
+            } catch (UnknownRecordTypeException newer) {
+                // All records of this key are unknown.
+            } catch (RuntimeException unreadable) {
+                return Optional.empty();
+            }
+        }
+        records = compacted.records().size();
+        skipped = records - parsed.size();
+        return Optional.of(parsed);
+    }
+
+    private void replayKept(Parsed parsed) {
+        KeptRecord kept = parsed.kept();
+        try {
+            replay(kept.producer().producerId, kept.producer().epoch, kept.offset(), keepingOffsets(parsed.change()));
+        } catch (RuntimeException refused) {
+            skip(kept.offset(), refused);
+        }
+    }
+
+    private void replayLog() throws IOException {
+        for (MemoryRecords read = scan.next(); !target.hasResigned() && read.sizeInBytes() > 0; read = scan.next()) {
+            for (RecordBatch batch : read.batches()) {
+                records += LogScan.forEachRecord(batch, entry -> replay(batch, entry));
+            }
+        }
+    }
+
     private PartitionLog leaderLog() {
-        return partitions
-                .leaderLog(target.id())
+        return leaderLogs
+                .apply(target.id())
                 .orElseThrow(() -> new NotLeaderOrFollowerException(
                         "Cannot load the groups of " + target.id() + ": this broker is not its leader"));
     }
@@ -78,23 +127,27 @@ final class GroupRecordLoader {
             if (batch.isControlBatch()) {
                 replayMarker(batch, ControlRecordType.parse(entry.key()));
             } else {
-                replay(batch, entry.offset(), keepingOffsets(serde.deserialize(entry.key(), entry.value())));
+                replay(
+                        batch.producerId(),
+                        batch.producerEpoch(),
+                        entry.offset(),
+                        keepingOffsets(serde.deserialize(entry.key(), entry.value())));
             }
         } catch (UnknownRecordTypeException newer) {
             // A newer version of Kafka wrote this record.
             skipped++;
         } catch (RuntimeException unreadable) {
-            if (skipped++ == 0) {
-                LOG.warn(
-                        "Failed to replay the record at offset {} of {}; skipping it",
-                        entry.offset(),
-                        target.id(),
-                        unreadable);
-            }
+            skip(entry.offset(), unreadable);
         }
     }
 
-    private void replay(RecordBatch batch, long offset, CoordinatorRecord change) {
+    private void skip(long offset, RuntimeException cause) {
+        if (skipped++ == 0) {
+            LOG.warn("Failed to replay the record at offset {} of {}; skipping it", offset, target.id(), cause);
+        }
+    }
+
+    private void replay(long producerId, short producerEpoch, long offset, CoordinatorRecord change) {
         Optional<String> modern = GroupRecords.modernGroupOf(change);
         if (modern.isPresent()) {
             target.storedModernGroups().add(modern.get(), change, offset, offset < highWatermark);
@@ -103,8 +156,8 @@ final class GroupRecordLoader {
         if (change.key() instanceof GroupMetadataKey key) {
             target.storedModernGroups().supersede(key.group());
         }
-        groups.replay(offset, batch.producerId(), batch.producerEpoch(), change);
-        target.openTransactions().replay(batch.producerId(), change);
+        groups.replay(offset, producerId, producerEpoch, change);
+        target.openTransactions().replay(producerId, change);
     }
 
     /**

@@ -5,7 +5,6 @@ import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
 import io.regent.kafka4.coordinator.group.classic.ClassicGroupState;
 import java.util.List;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -301,10 +300,9 @@ public final class GroupRequests {
             return CompletableFuture.failedFuture(Errors.INVALID_GROUP_ID.exception());
         }
         try {
-            Optional<GroupPartition> partition = coordinator.partition(partitionFor(groupId));
-            return partition
-                    .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> CompletableFuture.failedFuture(Errors.NOT_COORDINATOR.exception()));
+            return coordinator
+                    .awaitPartition(partitionFor(groupId))
+                    .thenApply(partition -> partition.orElseThrow(Errors.NOT_COORDINATOR::exception));
         } catch (ApiException unavailable) {
             return CompletableFuture.failedFuture(unavailable);
         }

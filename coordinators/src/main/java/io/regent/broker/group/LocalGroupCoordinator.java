@@ -1,6 +1,8 @@
 package io.regent.broker.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import io.regent.broker.standby.StandbyLogs;
+import io.regent.broker.standby.TakeoverWaits;
 import io.regent.metadata.Feature;
 import java.util.Collection;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -56,6 +59,8 @@ public final class LocalGroupCoordinator implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
     private final OffsetsTopic logs;
+    private final StandbyLogs standby;
+    private final TakeoverWaits waits = new TakeoverWaits();
     private final GroupCoordinatorConfig config;
     private final GroupRequests requests;
     private final GroupMetrics groupMetrics;
@@ -76,6 +81,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
     private volatile int partitionCount;
     private volatile boolean active;
     private boolean closed;
+    private boolean warmedUp;
 
     /** A partition that this broker leads; {@code failures} counts failed loads in a row. */
     private record LedPartition(int leaderEpoch, int failures, GroupPartition groups) {}
@@ -84,12 +90,14 @@ public final class LocalGroupCoordinator implements AutoCloseable {
             int brokerId,
             GroupSettings settings,
             OffsetsTopic logs,
+            StandbyLogs standby,
             Metrics metrics,
             MetricsRegistry registry,
             GroupContext context) {
         AbstractConfig config = settings.broker();
         this.timer = new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator"));
         this.logs = logs;
+        this.standby = standby;
         this.config = settings.runtime();
         this.requests = new GroupRequests(this, this.config, context);
         this.groupMetrics = new GroupMetrics(registry, metrics);
@@ -197,6 +205,11 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         return Utils.abs(groupId.hashCode()) % partitionCount;
     }
 
+    /** Like {@link #partition}, but waits a moment if this broker may be taking the partition over. */
+    CompletableFuture<Optional<GroupPartition>> awaitPartition(int index) {
+        return waits.await(index).thenApply(turn -> partition(index));
+    }
+
     /** The groups of a partition, if this broker leads it. */
     Optional<GroupPartition> partition(int index) {
         return Optional.ofNullable(led.get(index)).map(LedPartition::groups);
@@ -226,6 +239,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         if (!active || !isGroupTopic(partition)) {
             return;
         }
+        standby.follow(partition);
         LedPartition current = led.get(partition.partition());
         if (current == null || current.groups().hasFailed()) {
             load(partition, leaderEpoch, 0);
@@ -240,22 +254,45 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         if (!isGroupTopic(partition)) {
             return;
         }
+        standby.follow(partition);
         LedPartition current = led.get(partition.partition());
-        if (current == null || (leaderEpoch.isPresent() && leaderEpoch.getAsInt() < current.leaderEpoch())) {
+        if (current == null) {
+            warmUpOnce();
+            waits.resigned(partition.partition());
+            return;
+        }
+        if (leaderEpoch.isPresent() && leaderEpoch.getAsInt() < current.leaderEpoch()) {
             return;
         }
         LOG.info("Unloading the groups of {}: this broker is no longer its leader", partition);
         led.remove(partition.partition());
         current.groups().resign();
+        waits.resigned(partition.partition());
+    }
+
+    private void warmUpOnce() {
+        if (!warmedUp) {
+            warmedUp = true;
+            submit(() -> GroupWarmUp.run(environment), 0);
+        }
     }
 
     private void load(TopicPartition partition, int leaderEpoch, int failures) {
+        waits.elected(partition.partition());
         GroupPartition groups = new GroupPartition(partition, leaderEpoch, environment);
+        groups.afterLoad(() -> waits.loadEnded(partition.partition()));
         LedPartition before = led.put(partition.partition(), new LedPartition(leaderEpoch, failures, groups));
         if (before != null) {
             before.groups().resignInFavorOf(groups);
         }
-        submit(() -> load(groups), 0);
+        if (standby.isUnused(partition)) {
+            // It does not queue behind the loads of other partitions.
+            long nowMs = Time.SYSTEM.milliseconds();
+            runtimeMetrics.recordPartitionLoadSensor(nowMs, nowMs);
+            groups.loaded();
+        } else {
+            submit(() -> load(groups), 0);
+        }
     }
 
     private void load(GroupPartition groups) {
@@ -264,7 +301,8 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         }
         long startMs = Time.SYSTEM.milliseconds();
         try {
-            long records = new GroupRecordLoader(logs, groups, config.offsetsLoadBufferSize()).load();
+            long records =
+                    new GroupRecordLoader(logs::leaderLog, standby, groups, config.offsetsLoadBufferSize()).load();
             long endMs = Time.SYSTEM.milliseconds();
             runtimeMetrics.recordPartitionLoadSensor(startMs, endMs);
             LOG.info("Loaded the groups of {}: {} records in {} ms", groups.id(), records, endMs - startMs);
@@ -330,6 +368,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         }
         Collection<GroupPartition> all = partitions();
         led.clear();
+        waits.releaseAll();
         loads.shutdown();
         background.shutdown();
         all.forEach(GroupPartition::resign);

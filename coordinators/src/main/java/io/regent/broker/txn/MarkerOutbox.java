@@ -18,6 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
+import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +36,9 @@ final class MarkerOutbox {
 
     /**
      * The delay before retrying a partition that has no leader or returned an error. A metadata update ends it early.
+     * It starts short after each update, because a new leader may learn of its election a moment after this broker.
      */
-    private static final long RETRY_BACKOFF_MS = 100;
+    private static final ExponentialBackoff RETRY_BACKOFF = new ExponentialBackoff(10, 2, 100, 0);
     /** The interval between two reads of ZooKeeper for a topic that has partitions without a leader. */
     private static final long LOOKUP_INTERVAL_MS = 2_000;
     /**
@@ -99,6 +101,7 @@ final class MarkerOutbox {
     private final Set<String> lookedUp = new HashSet<>();
 
     private boolean leadersChanged;
+    private long pausesSinceUpdate;
 
     MarkerOutbox(PartitionLeaders leaders, MarkerSender sender, TaskQueue tasks, Listener listener) {
         this.leaders = leaders;
@@ -142,6 +145,7 @@ final class MarkerOutbox {
     void send() {
         if (leadersChanged) {
             leadersChanged = false;
+            pausesSinceUpdate = 0;
             resume();
             backlogs.forEach(this::redirect);
         }
@@ -282,7 +286,7 @@ final class MarkerOutbox {
 
     private void pause(PendingMarker pending) {
         if (paused.isEmpty()) {
-            tasks.after(RETRY_BACKOFF_MS, this::resume);
+            tasks.after(RETRY_BACKOFF.backoff(pausesSinceUpdate++), this::resume);
         }
         paused.add(pending);
     }

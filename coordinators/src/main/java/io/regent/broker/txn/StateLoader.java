@@ -2,22 +2,30 @@ package io.regent.broker.txn;
 
 import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.standby.CompactedLog;
+import io.regent.broker.standby.StandbyLogs;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,24 +41,55 @@ final class StateLoader implements AutoCloseable {
     record Loaded(Map<String, TransactionMetadata> ids, long endOffset) {}
 
     private final Function<TopicPartition, Optional<PartitionLog>> leaderLogs;
+    private final StandbyLogs standby;
     private final int loadBufferBytes;
     private final ExecutorService loads = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("transaction-state-loader").factory());
+    private final AtomicBoolean warmedUp = new AtomicBoolean();
     private volatile boolean closed;
 
     /** @param loadBufferBytes transaction.state.log.load.buffer.size */
-    StateLoader(Function<TopicPartition, Optional<PartitionLog>> leaderLogs, int loadBufferBytes) {
+    StateLoader(Function<TopicPartition, Optional<PartitionLog>> leaderLogs, StandbyLogs standby, int loadBufferBytes) {
+        this.standby = standby;
         this.leaderLogs = leaderLogs;
         this.loadBufferBytes = loadBufferBytes;
     }
 
+    /** Prepares for the load of a partition that this broker has a replica of. */
+    void standBy(int partition) {
+        standby.follow(named(partition));
+        if (!warmedUp.getAndSet(true)) {
+            try {
+                loads.execute(StateLoader::warmUp);
+            } catch (RejectedExecutionException e) {
+                LOG.debug("Not warming up: the coordinator is closed");
+            }
+        }
+    }
+
+    /** Writes and parses a made-up record in memory, so that no failover has to load those classes. */
+    private static void warmUp() {
+        ProducerIdAndEpoch producer = new ProducerIdAndEpoch(0, (short) 0);
+        TransactionMetadata open =
+                TransactionMetadata.initialized(producer, producer, 1, 0).with(Set.of(named(0)), 0);
+        SimpleRecord entry = StateRecords.record("warm-up", Optional.of(open), 0);
+        apply(entry.key(), entry.value(), entry.headers(), new LinkedHashMap<>());
+    }
+
+    private static TopicPartition named(int partition) {
+        return new TopicPartition(Topic.TRANSACTION_STATE_TOPIC_NAME, partition);
+    }
+
     /** Reads a whole partition. The future fails if the log cannot be read, or another broker leads it. */
     CompletableFuture<Loaded> load(int partition) {
+        if (standby.isUnused(named(partition))) {
+            return CompletableFuture.completedFuture(new Loaded(Map.of(), 0));
+        }
         CompletableFuture<Loaded> loaded = new CompletableFuture<>();
         try {
             loads.execute(() -> {
                 try {
-                    loaded.complete(read(new TopicPartition(Topic.TRANSACTION_STATE_TOPIC_NAME, partition)));
+                    loaded.complete(read(named(partition)));
                 } catch (Throwable e) {
                     loaded.completeExceptionally(e);
                 }
@@ -62,6 +101,22 @@ final class StateLoader implements AutoCloseable {
     }
 
     private Loaded read(TopicPartition partition) throws IOException {
+        Optional<Loaded> kept = standby.readToEnd(leaderLog(partition)).flatMap(StateLoader::parse);
+        return kept.isPresent() ? kept.get() : readLog(partition);
+    }
+
+    /** Returns nothing if a record is unreadable, since the log may have an earlier state of its id. */
+    private static Optional<Loaded> parse(CompactedLog compacted) {
+        Map<String, TransactionMetadata> ids = new LinkedHashMap<>();
+        try {
+            compacted.records().forEach(kept -> apply(kept.key(), kept.value(), kept.headers(), ids));
+        } catch (RuntimeException unreadable) {
+            return Optional.empty();
+        }
+        return Optional.of(new Loaded(ids, compacted.endOffset()));
+    }
+
+    private Loaded readLog(TopicPartition partition) throws IOException {
         long startNs = System.nanoTime();
         LogScan scan = new LogScan(() -> leaderLog(partition), loadBufferBytes);
         Map<String, TransactionMetadata> ids = new LinkedHashMap<>();
@@ -83,14 +138,19 @@ final class StateLoader implements AutoCloseable {
     /** Skips an unreadable record, so that the other ids still load. */
     private static void take(Record entry, TopicPartition partition, Map<String, TransactionMetadata> ids) {
         try {
-            String id = StateRecords.id(entry.key());
-            if (entry.hasValue()) {
-                ids.put(id, StateRecords.value(entry.value(), entry.headers()));
-            } else {
-                ids.remove(id);
-            }
+            apply(entry.key(), entry.value(), entry.headers(), ids);
         } catch (RuntimeException unreadable) {
             LOG.error("Cannot parse the record at offset {} of {}; skipping it", entry.offset(), partition, unreadable);
+        }
+    }
+
+    private static void apply(
+            ByteBuffer key, ByteBuffer value, Header[] headers, Map<String, TransactionMetadata> ids) {
+        String id = StateRecords.id(key);
+        if (value == null) {
+            ids.remove(id);
+        } else {
+            ids.put(id, StateRecords.value(value, headers));
         }
     }
 

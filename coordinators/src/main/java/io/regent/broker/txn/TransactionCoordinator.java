@@ -1,12 +1,16 @@
 package io.regent.broker.txn;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.standby.StandbyLogs;
+import io.regent.broker.standby.TakeoverWaits;
 import io.regent.common.EssentialThreads;
 import io.regent.common.MonotonicTime;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +49,7 @@ public final class TransactionCoordinator implements AutoCloseable {
             int partitionCount,
             StateLog log,
             Function<TopicPartition, Optional<PartitionLog>> leaderLogs,
+            StandbyLogs standby,
             PartitionLeaders leaders,
             MarkerSender markers,
             ProducerIds producerIds) {}
@@ -52,6 +57,11 @@ public final class TransactionCoordinator implements AutoCloseable {
     private final BlockingQueue<Runnable> inbox = new LinkedBlockingQueue<>();
     private final AtomicBoolean progressQueued = new AtomicBoolean();
     private final AtomicBoolean metadataQueued = new AtomicBoolean();
+    private final TakeoverWaits waits = new TakeoverWaits();
+
+    /** The partitions whose requests may be waiting for a load. Confined to the owning thread. */
+    private final Set<Integer> loading = new HashSet<>();
+
     private final StateLoader loader;
     private final TransactionStateMachine stateMachine;
     private final TransactionMetrics metrics;
@@ -63,7 +73,9 @@ public final class TransactionCoordinator implements AutoCloseable {
     public TransactionCoordinator(AbstractConfig config, Environment environment) {
         int requestTimeoutMs = config.getInt(ServerConfigs.REQUEST_TIMEOUT_MS_CONFIG);
         this.loader = new StateLoader(
-                environment.leaderLogs(), config.getInt(TransactionLogConfigs.TRANSACTIONS_LOAD_BUFFER_SIZE_CONFIG));
+                environment.leaderLogs(),
+                environment.standby(),
+                config.getInt(TransactionLogConfigs.TRANSACTIONS_LOAD_BUFFER_SIZE_CONFIG));
         this.stateMachine = new TransactionStateMachine(
                 new TransactionStateMachine.Settings(
                         environment.partitionCount(),
@@ -119,6 +131,11 @@ public final class TransactionCoordinator implements AutoCloseable {
         return stateMachine.partitionFor(transactionalId);
     }
 
+    /** Like {@link #submit}, but waits a moment if this broker may be taking the id's partition over. */
+    void submitFor(String transactionalId, Consumer<TransactionStateMachine> task, Runnable refusal) {
+        var unused = waits.await(partitionFor(transactionalId)).thenRun(() -> submit(task, refusal));
+    }
+
     /** Runs a task on the owning thread. Once the coordinator is closed, {@code refusal} runs instead. */
     void submit(Consumer<TransactionStateMachine> task, Runnable refusal) {
         inbox.add(() -> {
@@ -135,12 +152,24 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     /** Called for each leader epoch in which this broker leads a partition of {@code __transaction_state}. */
     public void elected(int partition, int leaderEpoch) {
-        inbox.add(() -> stateMachine.elected(partition, leaderEpoch));
+        loader.standBy(partition);
+        inbox.add(() -> {
+            waits.elected(partition);
+            loading.add(partition);
+            stateMachine.elected(partition, leaderEpoch);
+        });
     }
 
     /** Called when this broker no longer leads the partition. The epoch is empty if the replica is gone. */
     public void resigned(int partition, OptionalInt leaderEpoch) {
-        inbox.add(() -> stateMachine.resigned(partition, leaderEpoch));
+        loader.standBy(partition);
+        inbox.add(() -> {
+            stateMachine.resigned(partition, leaderEpoch);
+            if (!stateMachine.leads(partition)) {
+                loading.remove(partition);
+                waits.resigned(partition);
+            }
+        });
     }
 
     /**
@@ -167,10 +196,21 @@ public final class TransactionCoordinator implements AutoCloseable {
             }
             tasks.forEach(TransactionCoordinator::runGuarded);
             tasks.clear();
-            runGuarded(stateMachine::flush);
+            runGuarded(this::flush);
         }
+        waits.releaseAll();
         runGuarded(stateMachine::close);
         runAll();
+    }
+
+    private void flush() {
+        stateMachine.flush();
+        for (Integer partition : List.copyOf(loading)) {
+            if (stateMachine.serves(partition)) {
+                loading.remove(partition);
+                waits.loadEnded(partition);
+            }
+        }
     }
 
     private void runAll() {

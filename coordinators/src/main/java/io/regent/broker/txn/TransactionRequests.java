@@ -79,7 +79,8 @@ public final class TransactionRequests {
             return CompletableFuture.completedFuture(PendingOperation.Outcome.refused(Errors.INVALID_REQUEST));
         }
         CompletableFuture<PendingOperation.Outcome> result = new CompletableFuture<>();
-        coordinator.submit(
+        coordinator.submitFor(
+                transactionalId,
                 owner -> owner.request(transactionalId, request, result::complete),
                 () -> result.complete(PendingOperation.Outcome.refused(Errors.COORDINATOR_NOT_AVAILABLE)));
         return result;
@@ -107,7 +108,8 @@ public final class TransactionRequests {
                     new TransactionStateMachine.Found(Errors.INVALID_REQUEST, Optional.empty()));
         }
         CompletableFuture<TransactionStateMachine.Found> found = new CompletableFuture<>();
-        coordinator.submit(
+        coordinator.submitFor(
+                transactionalId,
                 owner -> found.complete(owner.find(transactionalId)),
                 () -> found.complete(
                         new TransactionStateMachine.Found(Errors.COORDINATOR_NOT_AVAILABLE, Optional.empty())));

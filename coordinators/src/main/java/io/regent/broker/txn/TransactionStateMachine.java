@@ -457,6 +457,14 @@ final class TransactionStateMachine {
                 : new Found(unavailable, Optional.empty());
     }
 
+    boolean leads(int partition) {
+        return led.containsKey(partition);
+    }
+
+    boolean serves(int partition) {
+        return leads(partition) && led.get(partition).isServing();
+    }
+
     /** Whether any partition is still loading. */
     boolean isLoading() {
         return led.values().stream().anyMatch(partition -> !partition.isServing());

@@ -361,6 +361,7 @@ class LocalGroupCoordinatorTest {
                 LoggedPartitions.settings(
                         dir, PATIENT_COMMIT_TIMEOUT_MS, Map.of("group.coordinator.append.linger.ms", "600000")),
                 partitions,
+                LoggedPartitions.NO_STANDBY,
                 new Metrics(),
                 new MetricsRegistry(),
                 new FakeTopics());
@@ -523,6 +524,7 @@ class LocalGroupCoordinatorTest {
                 LoggedPartitions.settings(
                         dir, PATIENT_COMMIT_TIMEOUT_MS, Map.of("offsets.retention.check.interval.ms", "20")),
                 partitions,
+                LoggedPartitions.NO_STANDBY,
                 new Metrics(),
                 new MetricsRegistry(),
                 new FakeTopics());
@@ -599,6 +601,7 @@ class LocalGroupCoordinatorTest {
                 1,
                 LoggedPartitions.settings(dir, commitTimeoutMs, Map.of()),
                 partitions,
+                LoggedPartitions.NO_STANDBY,
                 new Metrics(),
                 new MetricsRegistry(),
                 new FakeTopics());

@@ -3,6 +3,7 @@ package io.regent.broker.group;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
+import io.regent.broker.standby.StandbyLogs;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,6 +27,9 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  * Partitions of {@code __consumer_offsets} on real logs. The test sets which are led, and when appends are replicated.
  */
 final class LoggedPartitions implements OffsetsTopic, AutoCloseable {
+    /** Keeps nothing, so that each load reads the log. */
+    static final StandbyLogs NO_STANDBY = new StandbyLogs(partition -> Optional.empty(), 0, Time.SYSTEM);
+
     private final KafkaScheduler scheduler = new KafkaScheduler(1);
     private final LogManager logs;
     private final Map<TopicPartition, Integer> led = new ConcurrentHashMap<>();

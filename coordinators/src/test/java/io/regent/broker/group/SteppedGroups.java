@@ -73,7 +73,7 @@ final class SteppedGroups implements AutoCloseable {
     final GroupMemory.Budget budget = new GroupMemory.Budget(1_000_000, new AtomicLong());
     private final Deque<CoordinatorEvent> events = new ArrayDeque<>();
     private final List<TimerTask> timeouts = new ArrayList<>();
-    private final GroupPartition.Environment environment;
+    final GroupPartition.Environment environment;
     private GroupPartition groups;
     private int epoch;
     private boolean eventsWait;
@@ -125,7 +125,7 @@ final class SteppedGroups implements AutoCloseable {
 
     void load() {
         try {
-            new GroupRecordLoader(partitions, groups, 4_096).load();
+            new GroupRecordLoader(partitions::leaderLog, LoggedPartitions.NO_STANDBY, groups, 4_096).load();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -78,6 +78,18 @@ class MarkerOutboxTest {
         assertThat(coordinator.sent).hasSize(1);
     }
 
+    @Test
+    void theFirstRetryOfAMarkerIsQuickAndTheNextIsSlower() {
+        commit("transfer", ORDERS);
+        coordinator.answerMarkers(Errors.NOT_LEADER_OR_FOLLOWER);
+        coordinator.pass(10);
+        assertThat(coordinator.sent).hasSize(1);
+
+        coordinator.answerMarkers(Errors.NOT_LEADER_OR_FOLLOWER);
+        coordinator.pass(10);
+        assertThat(coordinator.sent).isEmpty();
+    }
+
     /** A leader that led in between may have fenced the epoch in which the outcome was decided. */
     @Test
     void markersHaveTheNewestEpochOfTheirCoordinator() {

@@ -13,6 +13,7 @@ import io.regent.broker.group.OffsetsTopic;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Request;
+import io.regent.broker.standby.StandbyLogs;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +51,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,6 +96,7 @@ class GroupsWithoutCoordinatorTest {
                 1,
                 new GroupSettings(config, KeysWithoutEffect::hasEffect),
                 new NothingLed(),
+                new StandbyLogs(partition -> Optional.empty(), 0, Time.SYSTEM),
                 new Metrics(),
                 new MetricsRegistry(),
                 MetadataGroupContext.of(new MetadataCache()));

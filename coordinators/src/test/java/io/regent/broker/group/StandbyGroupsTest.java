@@ -1,0 +1,183 @@
+package io.regent.broker.group;
+
+import static io.regent.broker.group.SteppedGroups.now;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.broker.standby.StandbyFixture;
+import io.regent.broker.standby.StandbyLogs;
+import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import io.regent.kafka4.common.protocol.ApiMessage;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;
+import io.regent.kafka4.coordinator.group.generated.ConsumerGroupMemberMetadataKey;
+import io.regent.kafka4.coordinator.group.generated.ConsumerGroupMemberMetadataValue;
+import io.regent.kafka4.coordinator.group.generated.ConsumerGroupMetadataKey;
+import io.regent.kafka4.coordinator.group.generated.ConsumerGroupMetadataValue;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitValue;
+import io.regent.kafka4.server.common.ApiMessageAndVersion;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.ControlRecordType;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.requests.TransactionResult;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A load from the records that a standby has kept is compared with a replay of the log. */
+class StandbyGroupsTest {
+    private static final List<String> GROUPS = List.of("a", "b", "c");
+    private static final List<Integer> PARTITIONS = List.of(0, 1, 2);
+
+    private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
+    private StandbyFixture replica;
+    private SteppedGroups groups;
+
+    @BeforeEach
+    void open(@TempDir Path dir) {
+        replica = new StandbyFixture(dir.resolve("replica"), SteppedGroups.ID.topic(), Long.MAX_VALUE);
+        groups = new SteppedGroups(dir.resolve("coordinator"));
+        groups.topics.announce(SteppedGroups.TOPIC, Uuid.randomUuid(), PARTITIONS.size(), 1, 2);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        groups.close();
+        replica.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void keptRecordsGiveTheSameGroupsAsTheLog(long seed) throws IOException {
+        Random random = new Random(seed);
+        int shorter = 0;
+        for (int step = 1; step <= 600; step++) {
+            replica.disturb(random);
+            write(random, step);
+            if (step % 10 == 0) {
+                long replayed = load(LoggedPartitions.NO_STANDBY);
+                List<Object> expected = state();
+                shorter += load(replica.standby) < replayed ? 1 : 0;
+                assertThat(state()).as("step %d", step).isEqualTo(expected);
+            }
+        }
+        assertThat(shorter).isGreaterThan(20);
+    }
+
+    @Test
+    void aLoadReplaysOneRecordForEachKey() throws IOException {
+        IntStream.rangeClosed(1, 100).forEach(offset -> replica.append(commit("a", 0, offset)));
+        replica.replicateAndRead();
+        replica.append(commit("a", 0, 101));
+
+        assertThat(load(replica.standby)).isOne();
+        assertThat(groups.offsets("a")).isEqualTo(Map.of(0, 101L));
+    }
+
+    @Test
+    void anUnreadableValueDoesNotHideTheOneBefore() throws IOException {
+        replica.append(commit("a", 0, 7), new SimpleRecord(0, commit("a", 0, 8).key(), ByteBuffer.allocate(1)));
+        replica.replicateAndRead();
+        load(replica.standby);
+
+        assertThat(groups.offsets("a")).isEqualTo(Map.of(0, 7L));
+    }
+
+    @Test
+    void theWarmUpCommitsAnOffsetWithoutWritingIt() {
+        assertThat(GroupWarmUp.run(groups.environment).topics()).hasSize(1);
+        assertThat(groups.log().logEndOffset()).isZero();
+    }
+
+    private void write(Random random, int step) {
+        String group = GROUPS.get(random.nextInt(GROUPS.size()));
+        int partition = random.nextInt(PARTITIONS.size());
+        long producer = random.nextInt(3);
+        var classic = new GroupMetadataKey().setGroup(group);
+        var modern = new ConsumerGroupMetadataKey().setGroupId(group);
+        var member = new ConsumerGroupMemberMetadataKey().setGroupId(group).setMemberId("member");
+        switch (random.nextInt(16)) {
+            case 0, 1, 2, 3 -> replica.appendInTransaction(producer, commit(group, partition, step));
+            case 4, 5 -> replica.end(producer, ControlRecordType.COMMIT);
+            case 6 -> replica.end(producer, ControlRecordType.ABORT);
+            case 7 -> replica.append(tombstone(key(group, partition)));
+            // The partition's topic is deleted.
+            case 8 -> GROUPS.forEach(each -> replica.append(tombstone(key(each, partition))));
+            case 9 -> replica.append(entry(classic, new GroupMetadataValue().setProtocolType("type" + step)));
+            case 10 -> replica.append(tombstone(member), tombstone(modern), tombstone(classic));
+            case 11 ->
+                replica.append(
+                        tombstone(classic),
+                        entry(member, new ConsumerGroupMemberMetadataValue().setClientId("client" + step)),
+                        entry(modern, new ConsumerGroupMetadataValue().setEpoch(step)));
+            default -> replica.append(commit(group, partition, step));
+        }
+    }
+
+    private long load(StandbyLogs standby) throws IOException {
+        groups.resign();
+        groups.elect();
+        long records = new GroupRecordLoader(
+                        partition -> Optional.of(replica.log()), standby, groups.partition(), 4_096)
+                .load();
+        groups.partition().loaded();
+        return records;
+    }
+
+    /** What clients see, now and after the open transactions are committed. */
+    private List<Object> state() {
+        return now(groups.partition().read(shard -> {
+            List<Object> state = new ArrayList<>();
+            // Compaction, too, drops a group that has no record of its own and no offsets. It has no protocol type.
+            state.add(shard.listGroups(List.of(), List.of(), GroupPartition.LATEST).stream()
+                    .filter(group -> !group.protocolType().isEmpty())
+                    .collect(Collectors.toSet()));
+            shard.consumerGroupDescribe(GROUPS, GroupPartition.LATEST)
+                    .forEach(group -> state.add(group.setErrorMessage(null)));
+            var topics = List.of(
+                    new OffsetFetchRequestTopics().setName(SteppedGroups.TOPIC).setPartitionIndexes(PARTITIONS));
+            for (long producer = 0; producer <= 3; producer++) {
+                GROUPS.forEach(group -> state.add(shard.fetchOffsets(
+                        new OffsetFetchRequestGroup().setGroupId(group).setTopics(topics), GroupPartition.LATEST)));
+                shard.replayEndTransactionMarker(producer, (short) 0, Relocated.result(TransactionResult.COMMIT));
+            }
+            return state;
+        }));
+    }
+
+    private static OffsetCommitKey key(String group, int partition) {
+        return new OffsetCommitKey()
+                .setGroup(group)
+                .setTopic(SteppedGroups.TOPIC)
+                .setPartition(partition);
+    }
+
+    private SimpleRecord commit(String group, int partition, long offset) {
+        return entry(key(group, partition), new OffsetCommitValue().setOffset(offset));
+    }
+
+    private SimpleRecord entry(ApiMessage key, ApiMessage value) {
+        var change = CoordinatorRecord.record(key, new ApiMessageAndVersion(value, (short) 0));
+        return new SimpleRecord(0, serde.serializeKey(change), serde.serializeValue(change));
+    }
+
+    private SimpleRecord tombstone(ApiMessage key) {
+        return new SimpleRecord(0, serde.serializeKey(CoordinatorRecord.tombstone(key)), null);
+    }
+}

@@ -1,0 +1,119 @@
+package io.regent.broker.standby;
+
+import static io.regent.broker.log.LogFixture.record;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StandbyLogsTest {
+    private static final int MAX_BYTES = 4_000_000;
+
+    private StandbyFixture replica;
+
+    @BeforeEach
+    void keepOneRecord(@TempDir Path dir) {
+        replica = new StandbyFixture(dir, "state", MAX_BYTES);
+        replica.append(record("a", "1"));
+        replica.replicateAndRead();
+    }
+
+    @AfterEach
+    void close() throws InterruptedException {
+        replica.close();
+    }
+
+    @Test
+    void aFollowedLogIsReadInTheBackground() {
+        long ofOne = replica.standby.usedBytes();
+        replica.append(record("a", "2"), record("b", "3"));
+        replica.log().updateHighWatermark(3);
+        replica.standby.follow(replica.log().topicPartition());
+
+        await().until(() -> replica.standby.usedBytes() == 2 * ofOne);
+    }
+
+    @Test
+    void aTruncationAboveTheHighWatermarkKeepsThePartitionReady() {
+        replica.append(record("a", "lost"));
+        replica.read();
+        replica.truncateTo(1);
+        replica.append(record("b", "2"));
+
+        assertThat(values()).contains(List.of("1", "2"));
+    }
+
+    @Test
+    void aTruncationOfKeptRecordsIsNoticedAndTheLogIsReadAgainLater() {
+        replica.truncateTo(0);
+        replica.append(record("b", "2"));
+        assertThat(values()).isEmpty();
+
+        replica.time.sleep(1_000);
+        assertThat(values()).contains(List.of("2"));
+    }
+
+    @Test
+    void aTombstoneThatWasRemovedBeforeItWasReadIsNoticed() {
+        replica.append(record("a", null), record("b", "2"));
+        assertThat(replica.compact()).isTrue();
+        replica.append(record("c", "3"));
+        assertThat(replica.compact()).isTrue();
+
+        assertThat(values()).isEmpty();
+    }
+
+    @Test
+    void manyTombstonesAreForgottenOnceTheCleanerHasRemovedThem() {
+        long ofOne = replica.standby.usedBytes();
+        replica.append(IntStream.range(0, 10_001)
+                .mapToObj(key -> record("k" + key, null))
+                .toArray(SimpleRecord[]::new));
+        replica.replicateAndRead();
+        replica.compact();
+        replica.append(record("a", "2"));
+        replica.compact();
+        replica.read();
+
+        assertThat(replica.standby.usedBytes()).isEqualTo(ofOne);
+    }
+
+    @Test
+    void aPartitionBeyondTheLimitIsDroppedAndCounted() {
+        assertThat(replica.standby.unreadyPartitions()).isZero();
+        for (int key = 0; key < 8; key++) {
+            replica.append(record("k" + key, "x".repeat(MAX_BYTES / 8)));
+        }
+        replica.replicateAndRead();
+
+        assertThat(values()).isEmpty();
+        assertThat(replica.standby.usedBytes()).isZero();
+        assertThat(replica.standby.unreadyPartitions()).isOne();
+    }
+
+    @Test
+    void aDeletedReplicaFreesItsMemory() {
+        replica.delete();
+        replica.read();
+
+        assertThat(replica.standby.usedBytes()).isZero();
+        assertThat(replica.standby.unreadyPartitions()).isZero();
+    }
+
+    private Optional<List<String>> values() {
+        return replica.standby
+                .readToEnd(replica.log())
+                .map(log -> log.records().stream()
+                        .map(kept -> Utils.utf8(kept.value()))
+                        .toList());
+    }
+}

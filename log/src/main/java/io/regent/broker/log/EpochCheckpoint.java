@@ -37,7 +37,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     private final Runnable backgroundWrite = this::flushUnlessOffline;
 
     // Guarded by the lock "writing", because the fields are replaced when the log's directory is renamed.
-    private Consumer<List<EpochEntry>> target = super::writeIfDirExists;
+    private Consumer<List<EpochEntry>> target = super::write;
     private File dir;
 
     /** The content of the file. Guarded by the lock "writing". */
@@ -92,15 +92,18 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
                 if (pending == null || pending.equals(stored)) {
                     return;
                 }
-                truncated = !stored.isEmpty() && !hasEpochAt(pending, stored.getLast());
+                truncated = !stored.isEmpty() && !continues(pending, stored.getLast());
             }
         }
         // Truncations go first. If Kafka recovers this log, it adds the missing epochs, but keeps the removed ones.
         environment.pacedWrites().submit(backgroundWrite, truncated);
     }
 
-    /** Whether the list has the entry, or a later epoch with the same start offset. */
-    private static boolean hasEpochAt(List<EpochEntry> epochs, EpochEntry entry) {
+    /** Whether the list has the entry or a later epoch at its offset, or the log start has passed the entry. */
+    private static boolean continues(List<EpochEntry> epochs, EpochEntry entry) {
+        if (!epochs.isEmpty() && epochs.getFirst().startOffset > entry.startOffset) {
+            return epochs.getFirst().epoch >= entry.epoch;
+        }
         return epochs.stream().anyMatch(each -> each.startOffset == entry.startOffset && each.epoch >= entry.epoch);
     }
 
@@ -118,17 +121,17 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     /**
      * Writes the pending list of epochs, if any, and returns when it is on disk.
      *
-     * @throws org.apache.kafka.common.errors.KafkaStorageException when the disk fails
+     * @throws org.apache.kafka.common.errors.KafkaStorageException when the disk fails; the list stays pending
      */
     void flushPending() {
         synchronized (writing) {
             List<EpochEntry> newest;
             synchronized (this) {
                 newest = pending;
-                pending = null;
                 scheduled = false;
             }
-            if (newest == null) {
+            // Kafka's writeIfDirExists would also ignore a file that cannot be created, as on a full disk.
+            if (newest == null || !dir.exists()) {
                 return;
             }
             if (!newest.equals(stored)) {
@@ -141,6 +144,11 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
                 });
             }
             durable = true;
+            synchronized (this) {
+                if (newest.equals(pending)) {
+                    pending = null;
+                }
+            }
         }
     }
 
@@ -152,7 +160,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         synchronized (writing) {
             rename.run();
             dir = newDir;
-            target = new LeaderEpochCheckpointFile(newFile(newDir), environment.failures())::writeIfDirExists;
+            target = new LeaderEpochCheckpointFile(newFile(newDir), environment.failures())::write;
             synchronized (this) {
                 abandoned = false;
             }

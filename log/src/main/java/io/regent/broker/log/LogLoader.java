@@ -158,7 +158,21 @@ public final class LogLoader {
         epochs.truncateFromStartAsyncFlush(origin.logStartOffset());
         loadProducers(logStart, end);
         return new SegmentStore.LoadedLog(
-                logStart, recoveryPoint, new LogOffsetMetadata(end, active.baseOffset(), active.size()));
+                logStart,
+                recoveryPoint,
+                new LogOffsetMetadata(end, active.baseOffset(), active.size()),
+                rebuiltBelow(recoveryPoint, end));
+    }
+
+    /** The recovered segments whose records all lie below the recovery point. */
+    private List<LogSegment> rebuiltBelow(long recoveryPoint, long end) {
+        List<LogSegment> rebuilt = new ArrayList<>();
+        for (long base : truncatedBytes.keySet()) {
+            if (segments.higherSegment(base).map(LogSegment::baseOffset).orElse(end) <= recoveryPoint) {
+                segments.get(base).filter(segment -> segment.size() > 0).ifPresent(rebuilt::add);
+            }
+        }
+        return rebuilt;
     }
 
     /** Continues with the producer state of the recovery if that has reached the log end, and otherwise loads it. */

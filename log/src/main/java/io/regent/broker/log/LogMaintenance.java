@@ -77,6 +77,7 @@ public final class LogMaintenance {
             // The log may have been truncated since the flush was scheduled.
             upTo = Math.min(offset, store.endOffset());
         }
+        store.flushRebuilt();
         if (upTo <= store.recoveryPoint()) {
             return;
         }
@@ -271,6 +272,7 @@ public final class LogMaintenance {
 
     void delete() throws IOException {
         synchronized (lock) {
+            epochs.abandon();
             epochs.clear();
             store.deleteAll();
         }

@@ -43,6 +43,7 @@ public final class SegmentStore {
     private volatile File dir;
     private volatile LogConfig config;
     private volatile long recoveryPoint;
+    private volatile List<LogSegment> rebuilt;
     private volatile LogOffsetMetadata end;
     private volatile boolean closed;
     private volatile boolean renaming;
@@ -62,13 +63,18 @@ public final class SegmentStore {
         this.dir = dir;
         this.config = config;
         this.recoveryPoint = loaded.recoveryPoint();
+        this.rebuilt = List.copyOf(loaded.rebuilt());
         this.end = loaded.end();
         this.tail = new SegmentTail(environment.tails(), segments.activeSegment());
         this.lastFlushMs = environment.time().hiResClockMs();
     }
 
-    /** Where a log stands once its files are loaded. */
-    record LoadedLog(long logStartOffset, long recoveryPoint, LogOffsetMetadata end) {}
+    /**
+     * Where a log stands once its files are loaded.
+     *
+     * @param rebuilt the segments below the recovery point whose indexes were rebuilt, and are not on disk yet
+     */
+    record LoadedLog(long logStartOffset, long recoveryPoint, LogOffsetMetadata end, List<LogSegment> rebuilt) {}
 
     TopicPartition topicPartition() {
         return topicPartition;
@@ -383,6 +389,14 @@ public final class SegmentStore {
             // meanwhile.
             Utils.flushDirIfExists(dir.toPath());
         }
+    }
+
+    /** Flushes the segments of {@link LoadedLog#rebuilt}, once. Needs no lock. */
+    void flushRebuilt() {
+        for (LogSegment segment : rebuilt) {
+            onDisk("flushing rebuilt indexes", () -> flushUnlessRemoved(segment));
+        }
+        rebuilt = List.of();
     }
 
     private void flushUnlessRemoved(LogSegment segment) throws IOException {

@@ -4,6 +4,7 @@ import static io.regent.broker.log.LogFixture.EPOCH;
 import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.config;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,6 +104,35 @@ class EpochCheckpointTest {
         log.flush();
 
         assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 0));
+    }
+
+    @Test
+    void aRaisedLogStartWaitsForItsTurn() throws IOException {
+        LogEpochs epochs = LogEpochs.open(fixture.dir, fixture.environment, true);
+        epochs.assign(EPOCH, 0);
+        epochs.flushPending();
+        fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
+        Path first = checkpointOfNewLeader("other-0");
+        Path second = checkpointOfNewLeader("other-1");
+        epochs.truncateFromStartAsyncFlush(1);
+
+        fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
+        assertThat(first).isNotEmptyFile();
+        fixture.scheduler.advance(PacedWrites.PAUSE_MS);
+        assertThat(second).isNotEmptyFile();
+        fixture.scheduler.advance(PacedWrites.PAUSE_MS);
+        assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 1));
+    }
+
+    @Test
+    void aCheckpointThatCannotBeCreatedFailsTheDirectoryAndHoldsTheRecoveryPoint() throws IOException {
+        append(log, "1");
+        Files.createDirectory(fixture.dir.toPath().resolve("leader-epoch-checkpoint.tmp"));
+
+        assertThatThrownBy(log::flush).isInstanceOf(KafkaStorageException.class);
+
+        assertThat(log.store().recoveryPoint()).isZero();
+        assertThat(fixture.failures.hasOfflineLogDir(log.logDir())).isTrue();
     }
 
     private Path checkpointOfNewLeader(String name) throws IOException {

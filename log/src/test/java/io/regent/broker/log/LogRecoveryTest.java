@@ -9,6 +9,7 @@ import static io.regent.broker.log.LogFixture.record;
 import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.yammer.metrics.core.Timer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.EpochEntry;
@@ -223,6 +225,26 @@ class LogRecoveryTest {
 
         assertThat(log.endOffsetForEpoch(EPOCH).orElseThrow().offset()).isEqualTo(1);
         assertThat(log.producers().active()).containsOnlyKeys(7L);
+    }
+
+    @Test
+    void rebuiltIndexesAreFlushedThoughAllRecordsWereOnDisk() {
+        append(log, "1");
+        log.flush();
+        kill();
+        reopen(new LogLoader.Checkpoints(false, 0, 1));
+        long before = segmentFlushes();
+
+        log.flush();
+
+        assertThat(segmentFlushes()).isGreaterThan(before);
+    }
+
+    private static long segmentFlushes() {
+        return KafkaYammerMetrics.defaultRegistry().allMetrics().entrySet().stream()
+                .filter(metric -> metric.getKey().getName().equals("LogFlushRateAndTimeMs"))
+                .mapToLong(metric -> ((Timer) metric.getValue()).count())
+                .sum();
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
  * <p>Any thread may call it; no call blocks.
  */
 public final class TakeoverWaits {
-    /** How long requests wait at a follower. Another broker may name it as the coordinator before it has been told. */
+    /** How long requests wait at a follower. Another broker may name it as the coordinator before it is notified. */
     static final long ELECTION_WAIT_MS = 250;
 
     /** How long after an election requests wait for the load. */

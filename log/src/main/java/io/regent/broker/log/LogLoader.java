@@ -239,7 +239,7 @@ public final class LogLoader {
         try {
             segment.sanityCheck(timeIndexIsNew);
         } catch (NoSuchFileException e) {
-            LOG.warn("Index {} is missing; rebuilding it from the log file", e.getMessage());
+            LOG.warn("{}. Rebuilding the index from the log file.", e.getMessage());
             recover(segment);
         } catch (CorruptIndexException e) {
             LOG.warn("An index of segment {} is corrupt; rebuilding it: {}", segment, e.getMessage());

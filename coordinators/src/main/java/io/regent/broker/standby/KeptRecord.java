@@ -68,7 +68,8 @@ public final class KeptRecord {
     }
 
     long heapBytes() {
-        long bytes = OVERHEAD_BYTES + length(key) + length(value);
+        // A map keeps the key of the first record when a later one replaces it.
+        long bytes = OVERHEAD_BYTES + 2 * length(key) + length(value);
         for (Header header : headers) {
             bytes += OVERHEAD_BYTES + length(header.value()) + header.key().length();
         }

@@ -101,6 +101,15 @@ class StandbyLogsTest {
     }
 
     @Test
+    void bothCopiesOfAnOverwrittenKeyCountTowardsTheLimit() {
+        String key = "k".repeat(10_000);
+        replica.append(record(key, "1"), record(key, "2"));
+        replica.replicateAndRead();
+
+        assertThat(replica.standby.usedBytes()).isGreaterThan(2L * key.length());
+    }
+
+    @Test
     void aDeletedReplicaFreesItsMemory() {
         replica.delete();
         replica.read();

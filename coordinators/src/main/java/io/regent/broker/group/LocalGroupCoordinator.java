@@ -345,6 +345,8 @@ public final class LocalGroupCoordinator implements AutoCloseable {
      */
     public void onPartitionsDeleted(List<TopicPartition> deleted) {
         if (!deleted.isEmpty()) {
+            // Commits that wait for a takeover were accepted while their topic still existed.
+            waits.afterWaitingRequests(index -> partition(index).ifPresent(late -> late.partitionsDeleted(deleted)));
             partitions().forEach(groups -> groups.partitionsDeleted(deleted));
         }
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 
@@ -53,6 +54,11 @@ public final class TakeoverWaits {
     public CompletableFuture<Void> await(int partition) {
         Gate gate = gates.get(partition);
         return gate == null ? CompletableFuture.completedFuture(null) : gate.await();
+    }
+
+    /** Queues an action behind the waiting requests of each partition that has any. */
+    public void afterWaitingRequests(IntConsumer action) {
+        gates.forEach((partition, gate) -> gate.afterWaitingRequests(() -> action.accept(partition)));
     }
 
     /** Called when this broker begins to load a partition. */
@@ -102,6 +108,14 @@ public final class TakeoverWaits {
             }
             release();
             return turn;
+        }
+
+        synchronized void afterWaitingRequests(Runnable action) {
+            if (isReleasing || !waiting.isEmpty()) {
+                CompletableFuture<Void> turn = new CompletableFuture<>();
+                var unused = turn.thenRun(action);
+                waiting.add(turn);
+            }
         }
 
         void change(UnaryOperator<Phase> transition) {

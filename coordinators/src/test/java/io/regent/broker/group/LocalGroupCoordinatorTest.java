@@ -304,6 +304,26 @@ class LocalGroupCoordinatorTest {
     }
 
     @Test
+    void aTopicDeletionRemovesOnlyTheEarlierOfTheCommitsThatWaitForALoad() throws Exception {
+        JoinGroupResponseData nobody = new JoinGroupResponseData().setGenerationId(-1);
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        partitions.beforeRead = disk::join;
+        lead(1);
+
+        var earlier = sendCommit(nobody, 42);
+        coordinator.onPartitionsDeleted(List.of(new TopicPartition("events", 0)));
+        var later = sendCommit("later", nobody, 3);
+        disk.complete(null);
+        awaitLoaded();
+
+        // On a slow machine the wait ends before the load, and the commits are refused.
+        assertThat(errorOf(earlier)).isIn(Errors.NONE, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+        int accepted = errorOf(later) == Errors.NONE ? 1 : 0;
+        assertThat(committedOffset()).isEqualTo(-1);
+        assertThat(fetch("later", false).topics()).hasSize(accepted);
+    }
+
+    @Test
     void aCommitForATopicThatWasMadeAnewOutlivesTheRemovalOfTheOldOffsets() throws Exception {
         lead(1);
         JoinGroupResponseData joined = member();

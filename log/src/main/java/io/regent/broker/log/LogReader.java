@@ -1,11 +1,13 @@
 package io.regent.broker.log;
 
 import io.regent.common.Blocking;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
@@ -55,7 +57,17 @@ final class LogReader {
                         : found;
             }
         }
-        return store.onDisk("reading", () -> search(wanted, includeAbortedTransactions));
+        return store.onDisk("reading", () -> {
+            try {
+                return search(wanted, includeAbortedTransactions);
+            } catch (EOFException shortened) {
+                // A truncation is no failure of the disk. The count is odd while one is under way.
+                if (truncations % 2 != 0 || store.truncations() != truncations) {
+                    throw new KafkaStorageException(store.topicPartition() + " was truncated during a read", shortened);
+                }
+                throw shortened;
+            }
+        });
     }
 
     private record Wanted(

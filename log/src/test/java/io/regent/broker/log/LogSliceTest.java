@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.junit.jupiter.api.AfterEach;
@@ -85,5 +87,28 @@ class LogSliceTest {
         log.truncateFullyAndStartAt(10, OptionalLong.empty());
 
         assertThatThrownBy(slice::requireUntruncated).hasMessageContaining("truncated");
+    }
+
+    @Test
+    void aReadThatMeetsATruncationIsNoDiskFailure() {
+        CompletableFuture<Void> truncations = CompletableFuture.runAsync(() -> {
+            for (int round = 0; round < 200; round++) {
+                for (int i = 0; i < 50; i++) {
+                    LogFixture.append(log, "c");
+                }
+                log.truncateTo(49);
+                log.truncateTo(1);
+            }
+        });
+
+        while (!truncations.isDone()) {
+            try {
+                var unused = log.read(45, 4096, FetchIsolation.LOG_END, true);
+            } catch (KafkaException e) {
+                assertThat(e).hasMessageNotContaining("Disk error");
+            }
+        }
+
+        assertThat(truncations).isCompleted();
     }
 }

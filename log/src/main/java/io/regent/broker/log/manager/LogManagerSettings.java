@@ -88,8 +88,9 @@ public record LogManagerSettings(
 
     private static int recoveryThreads(AbstractConfig config) {
         String key = ServerLogConfigs.NUM_RECOVERY_THREADS_PER_DATA_DIR_CONFIG;
+        int configured = config.getInt(key);
         return config.originals().containsKey(key)
-                ? config.getInt(key)
+                ? configured
                 : Runtime.getRuntime().availableProcessors();
     }
 

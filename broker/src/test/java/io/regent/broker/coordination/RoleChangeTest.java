@@ -233,6 +233,19 @@ class RoleChangeTest {
     }
 
     @Test
+    void anOffsetCommitThatIsAbandonedDuringItsVerificationStaysOutOfTheLog() {
+        broker.lead(OFFSETS);
+        SECOND.hold();
+        CompletableFuture<AbstractResponse> waiting = commitOffset((short) 3);
+
+        broker.clientsAreConnected = false;
+        SECOND.release();
+
+        assertThat(errors(waiting)).doesNotContain(Errors.NONE);
+        assertThat(broker.log(OFFSETS).logEndOffset()).isZero();
+    }
+
+    @Test
     void verificationsDoNotWaitForACoordinatorThatHangsAfterAnotherIsElected() {
         broker.lead(OFFSETS);
         SECOND.hold();

@@ -79,6 +79,8 @@ final class TransactionalBroker implements AutoCloseable {
     private final ApiRouter router;
     private int epoch;
 
+    volatile boolean clientsAreConnected = true;
+
     TransactionalBroker(Path dir, FakePeer... peers) {
         broker = new TestBroker(ID, dir);
         Stream.of(peers).map(FakePeer::node).forEach(nodes::add);
@@ -225,6 +227,11 @@ final class TransactionalBroker implements AutoCloseable {
             @Override
             public void reply(Request handled, AbstractResponse body) {
                 response.complete(body);
+            }
+
+            @Override
+            public boolean isConnected(Request handled) {
+                return clientsAreConnected;
             }
 
             @Override

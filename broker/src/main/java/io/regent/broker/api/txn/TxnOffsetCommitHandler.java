@@ -95,7 +95,8 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
         ProducerIdAndEpoch producer = new ProducerIdAndEpoch(data.producerId(), data.producerEpoch());
         return verifier.verify(data.transactionalId(), producer, Map.of(offsets, 0))
                 .thenCompose(verified -> {
-                    Errors refusal = verified.refused().get(offsets);
+                    // A commit that the producer has repeated or abandoned must not join its next transaction.
+                    Errors refusal = request.isConnected() ? verified.refused().get(offsets) : Errors.NETWORK_EXCEPTION;
                     return refusal == null
                             ? groups.commitInTransaction(
                                             request.context(),

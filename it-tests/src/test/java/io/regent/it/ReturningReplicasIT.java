@@ -63,7 +63,8 @@ class ReturningReplicasIT {
         List<NumberedTopic> topics =
                 List.of(written(List.of(leader, follower), TWO_IN_SYNC), written(List.of(leader, follower), Map.of()));
         cluster.kill(follower);
-        cluster.awaitUnregistered(follower);
+        // The sessions of two quick deaths end in any order, and as in Kafka the last one stays in the ISR.
+        cluster.awaitEndOfSession(follower);
         Utils.delete(
                 cluster.local().files().logDir(NodeName.broker(follower), 1).toFile());
         cluster.kill(leader);

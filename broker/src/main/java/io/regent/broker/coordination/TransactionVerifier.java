@@ -48,6 +48,10 @@ public final class TransactionVerifier implements AutoCloseable {
     /** How long a verification waits for the successor of a coordinator that is unreachable or has resigned. */
     private static final long FAILOVER_WAIT_MS = 500;
 
+    /** The last one arises between the announcement of a broker's death and that of its partitions' new leaders. */
+    private static final Set<Errors> COORDINATOR_LOST =
+            Set.of(Errors.NETWORK_EXCEPTION, Errors.NOT_COORDINATOR, Errors.COORDINATOR_NOT_AVAILABLE);
+
     private final int brokerId;
     private final ListenerName interBrokerListener;
     private final PartitionRegistry partitions;
@@ -114,7 +118,7 @@ public final class TransactionVerifier implements AutoCloseable {
         int asked = coordinatorId(metadata.current(), transactionalId);
         Predicate<MetadataSnapshot> hasMoved = now -> coordinatorId(now, transactionalId) != asked;
         return ask(transactionalId, producer, unknown).thenCompose(errors -> {
-            if (!errors.containsValue(Errors.NETWORK_EXCEPTION) && !errors.containsValue(Errors.NOT_COORDINATOR)) {
+            if (errors.values().stream().noneMatch(COORDINATOR_LOST::contains)) {
                 return CompletableFuture.completedFuture(errors);
             }
             return metadata.await(hasMoved, FAILOVER_WAIT_MS)

@@ -25,12 +25,13 @@ final class ControlResponses {
     static LeaderAndIsrResponse of(LeaderAndIsrRequest request, Map<TopicPartition, Errors> errors) {
         LeaderAndIsrResponseData data = new LeaderAndIsrResponseData();
         boolean byId = request.version() >= FIRST_LEADER_AND_ISR_WITH_IDS;
+        Map<String, Uuid> topicIds = request.topicIds();
         errors.forEach((partition, error) -> {
             LeaderAndIsrPartitionError result = new LeaderAndIsrPartitionError()
                     .setPartitionIndex(partition.partition())
                     .setErrorCode(error.code());
             if (byId) {
-                topic(data, request.topicIds().getOrDefault(partition.topic(), Uuid.ZERO_UUID))
+                topic(data, topicIds.getOrDefault(partition.topic(), Uuid.ZERO_UUID))
                         .partitionErrors()
                         .add(result);
             } else {

@@ -12,6 +12,7 @@ import io.regent.metadata.ClusterImage;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * Takes the controller's decisions, as pure functions of the image and the event. Immutable, so any thread may call it;
@@ -121,7 +122,12 @@ public final class Controller {
 
     /** Returns the commits of a decision, in order. Each commit is computed only when the iterator reaches it. */
     public Iterator<Commit> commits(Decision decision) {
-        return new Commits(decision, unregistered);
+        return commits(decision, Set.of());
+    }
+
+    /** As {@link #commits(Decision)}, with these topics after all others. */
+    public Iterator<Commit> commits(Decision decision, Set<String> idleTopics) {
+        return new Commits(decision, unregistered, idleTopics);
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.Commit;
+import io.regent.controller.decision.Commits;
 import io.regent.controller.decision.Decision;
 import io.regent.controller.decision.Write;
 import io.regent.controller.decision.WriteLimits;
@@ -68,6 +69,38 @@ class CommitsTest {
     }
 
     @Test
+    void topicsInUseAreWrittenAndAnnouncedAPauseBeforeIdleOnes() {
+        List<TopicImage> topics = List.of(
+                topic("__consumer_offsets", 50), topic("archive", 1000), topic("orders", 12, Replicas.of(2, 1, 3)));
+        Decision decision = controller.step(
+                ClusterImage.of(BROKERS, topics, Set.of()), new Event.BrokersObserved(BROKERS.subList(1, 3)));
+
+        List<Commit> writing =
+                ImmutableList.copyOf(controller.commits(decision, Set.of("archive", "__consumer_offsets"))).stream()
+                        .filter(commit -> commit.announcements().leaderAndIsr().containsKey(2))
+                        .toList();
+
+        assertThat(Commits.isLargeFailover(decision)).isTrue();
+        assertThat(writing)
+                .map(commit -> commit.announcements().leaderAndIsr().get(2).size())
+                .containsExactly(62, 500, 500);
+        assertThat(writing.getFirst().writes()).map(Write::path).noneMatch(path -> path.contains("archive"));
+        assertThat(writing)
+                .map(Commit::pause)
+                .containsExactly(Commit.Pause.BEFORE_IDLE_TOPICS, Commit.Pause.NONE, Commit.Pause.NONE);
+    }
+
+    @Test
+    void idleTopicsDoNotWaitIfNoOtherTopicChanges() {
+        ClusterImage image = ClusterImage.of(BROKERS, List.of(topic("archive", 1000)), Set.of());
+        Decision decision = controller.step(image, new Event.BrokersObserved(BROKERS.subList(1, 3)));
+
+        assertThat(ImmutableList.copyOf(controller.commits(decision, Set.of("archive"))))
+                .map(Commit::pause)
+                .containsOnly(Commit.Pause.NONE);
+    }
+
+    @Test
     void partitionsWithoutALeaderGetOneBeforeOthersLoseAFollower() {
         int count = 1000;
         List<TopicImage> topics =
@@ -125,9 +158,11 @@ class CommitsTest {
                 commits(controller.step(image, new ControllerRequests.Shutdown(1, ControllerRequests.ANY_EPOCH)));
         List<Commit> death = commits(controller.step(image, new Event.BrokersObserved(BROKERS.subList(1, 3))));
 
-        assertThat(shutdown).filteredOn(Commit::endsPortion).hasSize(pauses);
+        assertThat(shutdown)
+                .filteredOn(commit -> commit.pause() == Commit.Pause.BETWEEN_PORTIONS)
+                .hasSize(pauses);
         assertThat(shutdown).flatMap(Commit::writes).hasSize(partitions);
-        assertThat(death).noneMatch(Commit::endsPortion);
+        assertThat(death).noneMatch(commit -> commit.pause() == Commit.Pause.BETWEEN_PORTIONS);
     }
 
     @Test
@@ -137,7 +172,9 @@ class CommitsTest {
 
         List<Commit> rebalance = commits(controller.step(image, new Event.RebalanceDue()));
 
-        assertThat(rebalance).filteredOn(Commit::endsPortion).hasSize(7);
+        assertThat(rebalance)
+                .filteredOn(commit -> commit.pause() == Commit.Pause.BETWEEN_PORTIONS)
+                .hasSize(7);
         assertThat(rebalance).flatMap(Commit::writes).hasSize(62);
     }
 

@@ -63,6 +63,7 @@ import io.regent.broker.plugin.SecurityProviders;
 import io.regent.broker.plugin.YammerReporters;
 import io.regent.broker.quota.CallbackMetadata;
 import io.regent.broker.quota.ClientQuotas;
+import io.regent.broker.replica.IdleTopics;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.control.AlterPartitionSender;
@@ -214,6 +215,7 @@ public final class BrokerAssembly {
                 .serve(() -> insight(
                         self, controller, channel, sensors, coordinating, operations, zooKeeper, configuration));
         ReplicaManager replicas = startReplicas(self, controller, storage, configuration, sensors);
+        controller.setIdleTopics(() -> IdleTopics.among(replicas.partitions().online()));
         RemoteCluster remote = remoteCluster(self, channel, configuration);
         UnannouncedTopics unannounced = new UnannouncedTopics(metadata, initial.topics());
         Coordinators coordinators = startCoordinators(

@@ -103,6 +103,11 @@ public final class PartitionLog {
         store.updateConfig(newConfig);
     }
 
+    /** About when the last append took place, on the monotonic clock. Empty if there was none since the log was opened. */
+    public OptionalLong lastAppendMs() {
+        return store.lastAppendMs();
+    }
+
     public Optional<Uuid> topicId() {
         return topicId;
     }

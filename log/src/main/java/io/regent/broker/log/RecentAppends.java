@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import java.util.OptionalLong;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 
 /**
@@ -30,6 +31,11 @@ record RecentAppends(Mark older, Mark newer) {
                 ? this
                 : new RecentAppends(
                         newer, new Mark(start.segmentBaseOffset, start.relativePositionInSegment, nowMs + RECENT_MS));
+    }
+
+    /** The time of the last append, up to half of {@link #RECENT_MS} too early. */
+    OptionalLong lastMs() {
+        return equals(NONE) ? OptionalLong.empty() : OptionalLong.of(newer.untilMs() - RECENT_MS);
     }
 
     boolean covers(long segmentBaseOffset, int position, long nowMs) {

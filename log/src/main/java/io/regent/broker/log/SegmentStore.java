@@ -80,6 +80,10 @@ public final class SegmentStore {
         return topicPartition;
     }
 
+    OptionalLong lastAppendMs() {
+        return recent.lastMs();
+    }
+
     LogEnvironment environment() {
         return environment;
     }

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * decision, by one thread.
  *
  * <p>The active controller and the live brokers are announced first, as this needs no write. Topics follow, each before
- * its partitions. The coordinators' topics go first, and then the partitions that get a new leader. Then come
+ * its partitions. The coordinators' topics go first, and idle topics last. In each of
+ * these groups, the partitions that get a new leader precede the others. Then come
  * the requested reassignments, deleted topics, the known brokers, the cluster-wide znodes, and the admin requests and
  * notifications that are handled. All other announcements follow, and last the throttles and progress of a plan.
  */
@@ -64,8 +65,9 @@ public final class Commits implements Iterator<Commit> {
     /**
      * @param unregistered the id of the active controller if it is a controller-only node, which gets metadata like a
      *     broker
+     * @param idleTopics the topics for which probably no client waits
      */
-    public Commits(Decision decision, OptionalInt unregistered) {
+    public Commits(Decision decision, OptionalInt unregistered, Set<String> idleTopics) {
         this.delta = decision.delta();
         this.notifications = new BrokerNotifications(decision, unregistered);
         this.touched = delta.partitions();
@@ -73,12 +75,20 @@ public final class Commits implements Iterator<Commit> {
         this.portion = isHandover(decision)
                 ? Math.max(SMALLEST_PORTION, Math.ceilDiv(touched.size(), HANDOVER_PORTIONS))
                 : Integer.MAX_VALUE;
+        Predicate<String> isOrdinary = name -> !COORDINATOR_TOPICS.contains(name);
+        Predicate<String> isIdle = isOrdinary.and(idleTopics::contains);
+        boolean defersSome = delta.topics().stream().anyMatch(isIdle)
+                && !delta.topics().stream().allMatch(isIdle);
         this.parts = Stream.of(
                         Stream.<Runnable>of(() -> add(List.of(), notifications.controllerAndBrokers())),
                         Stream.<Runnable>of(() -> put(ZnodeChanges.ofKnownBrokersExcept(restarted, delta))),
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofFormerOrders(delta), notifications.none())),
                         topics(COORDINATOR_TOPICS::contains),
-                        topics(name -> !COORDINATOR_TOPICS.contains(name)),
+                        topics(isOrdinary.and(isIdle.negate())),
+                        defersSome
+                                ? Stream.<Runnable>of(() -> close(Commit.Pause.BEFORE_IDLE_TOPICS))
+                                : Stream.<Runnable>empty(),
+                        topics(isIdle),
                         Stream.<Runnable>of(this::close),
                         // A requested reassignment is removed only after all of its effects are written.
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofRequests(delta), notifications.none())),
@@ -86,17 +96,28 @@ public final class Commits implements Iterator<Commit> {
                                 .<Runnable>map(
                                         name -> () -> add(ZnodeChanges.deletes(name, delta), notifications.none())),
                         Stream.<Runnable>of(() -> add(new Commit(
-                                ZnodeChanges.ofRestarted(restarted, delta), notifications.none(), false, false, true))),
+                                ZnodeChanges.ofRestarted(restarted, delta),
+                                notifications.none(),
+                                false,
+                                Commit.Pause.NONE,
+                                true))),
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofClusterWideState(delta), notifications.none())),
                         // An admin request or notification is deleted only after all of its effects are written.
                         decision.followUps().znodesToDelete().stream()
                                 .<Runnable>map(znode -> () -> put(List.of(new Write.DeleteIfUnchanged(znode)))),
                         Stream.<Runnable>of(this::close, () -> add(List.of(), notifications.remaining())),
                         ZnodeChanges.ofPlan(decision).stream()
-                                .<Runnable>map(write -> () ->
-                                        add(new Commit(List.of(write), notifications.none(), false, false, true))))
+                                .<Runnable>map(write -> () -> add(new Commit(
+                                        List.of(write), notifications.none(), false, Commit.Pause.NONE, true))))
                 .flatMap(each -> each)
                 .iterator();
+    }
+
+    /** Whether the decision reacts to a failure with more changes than fit into one commit, so that their order matters. */
+    public static boolean isLargeFailover(Decision decision) {
+        return decision.delta().partitions().size() > WriteLimits.MAX_COMMIT_WRITES
+                && decision.response().isEmpty()
+                && !isHandover(decision);
     }
 
     /**
@@ -173,7 +194,7 @@ public final class Commits implements Iterator<Commit> {
     /** Begins the next portion unless this many partitions fit into this one. */
     private void reserveInPortion(int count) {
         if (changedInPortion > 0 && count > portion - changedInPortion) {
-            close(true);
+            close(Commit.Pause.BETWEEN_PORTIONS);
             changedInPortion = 0;
         }
     }
@@ -198,13 +219,12 @@ public final class Commits implements Iterator<Commit> {
     }
 
     private void close() {
-        close(false);
+        close(Commit.Pause.NONE);
     }
 
-    private void close(boolean endsPortion) {
+    private void close(Commit.Pause pause) {
         boolean followersOnly = !writes.isEmpty() && followerWrites == writes.size();
-        add(new Commit(
-                writes, notifications.of(partitions.build(), deletionsBegun), followersOnly, endsPortion, false));
+        add(new Commit(writes, notifications.of(partitions.build(), deletionsBegun), followersOnly, pause, false));
         writes = new ArrayList<>();
         deletionsBegun = new ArrayList<>();
         bytes = 0;

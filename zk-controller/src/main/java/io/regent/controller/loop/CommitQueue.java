@@ -44,12 +44,6 @@ final class CommitQueue {
      */
     private static final int PAUSE_DIVISOR = 16;
 
-    /**
-     * The pause after each portion of a handover, about the time that brokers need to apply a small portion. All other
-     * events wait during the pauses of a decision.
-     */
-    static final long PORTION_PAUSE_MS = 50;
-
     private final Term term;
     private final CoordinationStore store;
     private final Consumer<Announcements> announcer;
@@ -200,8 +194,8 @@ final class CommitQueue {
     }
 
     private Optional<LongSupplier> pauseAfter(Commit commit) {
-        if (commit.endsPortion()) {
-            return Optional.of(() -> PORTION_PAUSE_MS);
+        if (commit.pause() != Commit.Pause.NONE) {
+            return Optional.of(commit.pause()::ms);
         }
         boolean endsLeaders = !commit.followersOnly()
                 && unwritten.hasNext()

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -23,6 +24,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +52,7 @@ public final class ControllerNode implements AutoCloseable {
     private final TermHistory history =
             new TermHistory(System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 
+    private volatile Supplier<Set<String>> idleTopics = Set::of;
     private volatile boolean closed;
 
     public ControllerNode(NodeSettings settings, CoordinationStore store, BrokerLink link, PeerWatch peers) {
@@ -60,7 +63,12 @@ public final class ControllerNode implements AutoCloseable {
                 1, Thread.ofPlatform().daemon().name("controller-timer").factory());
         clock.setRemoveOnCancelPolicy(true);
         this.loop = new ControllerLoop(
-                settings, new LoopPorts(store, link, peers, new SystemTimers()), metrics, history, work::release);
+                settings,
+                new LoopPorts(store, link, peers, new SystemTimers()),
+                metrics,
+                history,
+                work::release,
+                term -> Core.of(settings.newController(term), () -> idleTopics.get()));
         this.thread = Thread.ofPlatform().daemon().name("controller-loop").unstarted(this::run);
     }
 
@@ -96,6 +104,14 @@ public final class ControllerNode implements AutoCloseable {
     /** As {@link ControllerLoop#onStandingChanged}. */
     public void onStandingChanged(Consumer<Standing> listener) {
         loop.onStandingChanged(listener);
+    }
+
+    /**
+     * Sets the source of the topics that are known to have no writes. In a large failover they get their new leaders
+     * after the other topics. The supplier runs on the loop's thread and must not block.
+     */
+    public void setIdleTopics(Supplier<Set<String>> idleTopics) {
+        this.idleTopics = idleTopics;
     }
 
     /** Starts the loop, which runs for controller as soon as there is a ZooKeeper session. */

@@ -4,12 +4,15 @@ import io.regent.controller.Controller;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
 import io.regent.controller.decision.Commit;
+import io.regent.controller.decision.Commits;
 import io.regent.controller.decision.Decision;
 import io.regent.controller.event.Event;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** Makes the decisions of one term: the {@link Controller}, or a test's replacement. */
 interface Core {
@@ -26,6 +29,10 @@ interface Core {
     }
 
     static Core of(Controller controller) {
+        return of(controller, Set::of);
+    }
+
+    static Core of(Controller controller, Supplier<Set<String>> idleTopics) {
         return new Core() {
             @Override
             public Decision step(ClusterImage now, Event event) {
@@ -34,7 +41,7 @@ interface Core {
 
             @Override
             public Iterator<Commit> commits(Decision decision) {
-                return controller.commits(decision);
+                return controller.commits(decision, Commits.isLargeFailover(decision) ? idleTopics.get() : Set.of());
             }
 
             @Override

@@ -1,6 +1,7 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.Term;
+import io.regent.controller.decision.Commit;
 import io.regent.controller.decision.Decision;
 import io.regent.controller.event.Event;
 import io.regent.controller.port.LoopPorts;
@@ -37,7 +38,7 @@ final class PlanPacer {
     static final long STEP_MS = 250;
 
     /** The pause between two portions of a handover. */
-    static final long HANDOVER_MS = CommitQueue.PORTION_PAUSE_MS;
+    static final long HANDOVER_MS = Commit.Pause.BETWEEN_PORTIONS.ms();
 
     /** The interval between two queries of the brokers' disks. */
     static final long QUERY_MS = 1_000;

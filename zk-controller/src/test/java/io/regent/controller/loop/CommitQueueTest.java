@@ -89,9 +89,11 @@ class CommitQueueTest {
 
     @Test
     void aPortionIsAnnouncedAWhileBeforeTheNextIsWritten() {
-        decide(new Commit(List.of(new Write.Ensure("/any")), NOTHING, false, true, false), commit(1, false));
+        decide(
+                new Commit(List.of(new Write.Ensure("/any")), NOTHING, false, Commit.Pause.BETWEEN_PORTIONS, false),
+                commit(1, false));
         durable(0);
-        timers.pass(CommitQueue.PORTION_PAUSE_MS - 1);
+        timers.pass(Commit.Pause.BETWEEN_PORTIONS.ms() - 1);
         write();
         assertThat(announced).hasSize(1);
         assertThat(store.commits).hasSize(1);

@@ -35,10 +35,12 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ProtocolLevel;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.network.ListenerName;
@@ -199,6 +201,11 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                         connector,
                         new HeartbeatTimeouts(config.heartbeatTimeoutMs(), config.silenceTimeoutMs())))
                 : Optional.empty();
+    }
+
+    /** As {@link ControllerNode#setIdleTopics}. */
+    public void setIdleTopics(Supplier<Set<String>> idleTopics) {
+        node.setIdleTopics(idleTopics);
     }
 
     /** Makes this node a candidate in controller elections. */

@@ -13,6 +13,7 @@ import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
  * @param caughtUpMs as {@link #lastCaughtUpMs}, without what {@code idle} adds
  * @param brokerEpoch the broker epoch in its last Fetch, -1 where the request's version has none
  * @param idle the requests of its session since the last fetch, if that was at the log's end
+ * @param fetchedInEpoch whether it has fetched in the current leader epoch
  */
 public record FollowerState(
         long logStartOffset,
@@ -21,12 +22,20 @@ public record FollowerState(
         long lastFetchMs,
         long caughtUpMs,
         OptionalLong brokerEpoch,
-        IdleSpell idle) {
+        IdleSpell idle,
+        boolean fetchedInEpoch) {
 
     static final long UNKNOWN_OFFSET = -1;
 
     static final FollowerState UNKNOWN = new FollowerState(
-            UNKNOWN_OFFSET, LogOffsetMetadata.UNKNOWN_OFFSET_METADATA, 0, 0, 0, OptionalLong.empty(), IdleSpell.NONE);
+            UNKNOWN_OFFSET,
+            LogOffsetMetadata.UNKNOWN_OFFSET_METADATA,
+            0,
+            0,
+            0,
+            OptionalLong.empty(),
+            IdleSpell.NONE,
+            false);
 
     /** One fetch of the follower, seen by the leader. */
     record Fetched(
@@ -69,7 +78,8 @@ public record FollowerState(
                 fetch.nowMs(),
                 Math.max(lastCaughtUpMs(), provenMs),
                 OptionalLong.of(fetch.brokerEpoch()),
-                atEnd ? fetch.idle() : IdleSpell.NONE);
+                atEnd ? fetch.idle() : IdleSpell.NONE,
+                true);
     }
 
     /** The same in a copy of the leader's log: its offset lies at another position there. */
@@ -83,7 +93,8 @@ public record FollowerState(
                         lastFetchMs,
                         caughtUpMs,
                         brokerEpoch,
-                        idle);
+                        idle,
+                        fetchedInEpoch);
     }
 
     /**
@@ -101,8 +112,9 @@ public record FollowerState(
                         0,
                         baseMs,
                         brokerEpoch,
-                        IdleSpell.NONE)
+                        IdleSpell.NONE,
+                        false)
                 : new FollowerState(
-                        logStartOffset, endOffset, leaderEndOffset, baseMs, baseMs, brokerEpoch, IdleSpell.NONE);
+                        logStartOffset, endOffset, leaderEndOffset, baseMs, baseMs, brokerEpoch, IdleSpell.NONE, false);
     }
 }

@@ -16,7 +16,7 @@ class IsrPolicyTest {
 
     private static FollowerState at(long offset, long caughtUpMs) {
         return new FollowerState(
-                0, new LogOffsetMetadata(offset), 50, caughtUpMs, caughtUpMs, OptionalLong.of(1), IdleSpell.NONE);
+                0, new LogOffsetMetadata(offset), 50, caughtUpMs, caughtUpMs, OptionalLong.of(1), IdleSpell.NONE, true);
     }
 
     private static long watermark(IsrState isr, Map<Integer, FollowerState> followers) {

@@ -5,6 +5,7 @@ import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.fetcher.FetchTarget;
 import io.regent.broker.replica.fetcher.ReplicaFetchers;
+import io.regent.broker.replica.serving.AwaitedFollowers;
 import io.regent.metadata.LeaderConfirmation;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,6 +45,7 @@ final class ControlRequestProcessor {
     private final PartitionRegistry partitions;
     private final HighWatermarkCheckpoints watermarks;
     private final ReplicaFetchers fetchers;
+    private final AwaitedFollowers awaitedFollowers;
     private final LogDirMover moves;
     private final StrayReplicas strays;
     private final ReplicaRemoval removal;
@@ -55,12 +57,14 @@ final class ControlRequestProcessor {
             PartitionRegistry partitions,
             HighWatermarkCheckpoints watermarks,
             ReplicaFetchers fetchers,
+            AwaitedFollowers awaitedFollowers,
             LogDirMover moves,
             LeadershipListeners listeners) {
         this.context = context;
         this.partitions = partitions;
         this.watermarks = watermarks;
         this.fetchers = fetchers;
+        this.awaitedFollowers = awaitedFollowers;
         this.moves = moves;
         this.listeners = listeners;
         this.strays = new StrayReplicas(context, partitions);
@@ -141,6 +145,7 @@ final class ControlRequestProcessor {
     private void startRoles(Round round) {
         fetchers.remove(round.newLeaders.stream().map(Partition::topicPartition).toList());
         follow(round);
+        awaitedFollowers.onElected(round.newLeaders);
         // Clients may have written to this broker before it knew that it leads.
         round.newLeaders.forEach(partition -> context.operations().checkAndCompleteAll(partition.topicPartition()));
         round.newLeaders.forEach(partition -> listeners.leads(partition.topicPartition(), partition.leaderEpoch()));

@@ -123,12 +123,18 @@ public final class ReplicaManager implements AutoCloseable {
         this.fetchers = new ReplicaFetchers(
                 settings.fetchers().fetchersPerBroker(), FetcherThread.factory(context, partitions, spares));
         this.logDirMover = new LogDirMover(context, partitions);
-        this.control = new ControlRequestProcessor(
-                context, partitions, watermarks, fetchers, logDirMover, leadershipListeners);
         this.appends = new Appends(partitions, context);
         PreferredReadReplica preferred =
                 new PreferredReadReplica(environment.replicaSelector(), environment.metadata());
         this.fetches = new Fetches(partitions, preferred, context);
+        this.control = new ControlRequestProcessor(
+                context,
+                partitions,
+                watermarks,
+                fetchers,
+                fetches.awaitedFollowers(),
+                logDirMover,
+                leadershipListeners);
         this.offsets = new OffsetQueries(partitions);
         this.recordDeletion = new RecordDeletion(partitions, context.operations());
     }

@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
  *   <li><b>Brief fetch</b>, within {@link #UNSETTLED_MS} of the last assignment. The leader may hold the fetch only for
  *       a short time, and further assignments wait for the response.
  *   <li><b>Long fetch</b>, otherwise. The leader may hold the fetch for the configured wait, but not beyond the next
- *       retry of a paused partition. A new assignment abandons the fetch once {@link #GRACE_MS} have passed since the
- *       iteration began, because writes with acks=all to a new leader wait for its followers. A removal does not
- *       abandon a fetch.
+ *       retry of a paused partition. A new assignment waits for the response, which a Regent leader sends early when
+ *       it expects this follower to fetch more partitions. Only a fetch that is {@link #OVERDUE_MS} late is abandoned
+ *       for an assignment, since its connection may not have survived a network outage.
  *   <li><b>Backing off</b>, after the whole iteration has failed. All partitions are notified that their leader is not
  *       responding. The pause grows exponentially with consecutive failures, and a queued change ends it early.
  *   <li><b>Closed</b>, from any state after {@link #initiateClose}. Any fetch is abandoned, and the thread closes its
@@ -71,12 +71,15 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     /** The first pause after a whole fetch has failed. The leader is probably dead, and its successor needs the processor. */
     private static final long INITIAL_RECONNECT_MS = 10;
 
-    /** A fetch is not abandoned before this time: a busy leader responds by then. */
-    private static final long GRACE_MS = 2;
+    /**
+     * How long after the end of the leader's wait a response counts as overdue. A working connection must be kept: a
+     * new one may be refused, and costs a full fetch of all partitions.
+     */
+    private static final long OVERDUE_MS = 2_000;
 
     /**
-     * How long fetches stay brief after an assignment. Partitions often arrive in several batches, and each abandoned
-     * fetch would cost a new connection and session.
+     * How long fetches stay brief after an assignment. Partitions often arrive in several batches, and a Kafka leader
+     * does not end a fetch early for them.
      */
     private static final long UNSETTLED_MS = 500;
 
@@ -250,8 +253,9 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         }
         boolean brief = nowMs - assignedMs < UNSETTLED_MS;
         long waitMs = Math.min(followed.untilNextRetryMs(nowMs), brief ? briefWaitMs(nowMs) : Long.MAX_VALUE);
+        long overdueMs = nowMs + Math.min(waitMs, context.settings().fetchers().waitMaxMs()) + OVERDUE_MS;
         try {
-            apply(leader.fetch(session, waitMs, () -> remainingMs(brief, nowMs + GRACE_MS)));
+            apply(leader.fetch(session, waitMs, () -> remainingMs(brief, overdueMs)));
         } catch (BlockingSender.AbandonedException e) {
             session.reset();
             LOG.debug("Abandoned a fetch from {}", leader.node());
@@ -324,7 +328,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     }
 
     /** How long the fetch under way may still wait for its response. */
-    private long remainingMs(boolean brief, long graceEndsMs) {
+    private long remainingMs(boolean brief, long overdueMs) {
         if (closed) {
             return 0;
         }
@@ -333,7 +337,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
                 return Long.MAX_VALUE;
             }
         }
-        return graceEndsMs - context.time().milliseconds();
+        return overdueMs - context.time().milliseconds();
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -252,7 +253,8 @@ public final class FetchSet {
      */
     public boolean read(FetchParams params, Admission admission) {
         long nowMs = context.time().milliseconds();
-        Basis present = new Basis(params.replicaId, params.replicaEpoch, params.isolation, fetches.metadataUpdates());
+        Basis present =
+                new Basis(params.replicaId, params.replicaEpoch, params.isolation, fetches.metadataUpdatesFor(params));
         if (!present.equals(basis) || nowMs - sweptMs >= SWEEP_INTERVAL_MS) {
             basis = present;
             sweptMs = nowMs;
@@ -370,8 +372,14 @@ public final class FetchSet {
      */
     public FetchWait await(FetchParams params, Executor executor, Consumer<FetchWait> respond) {
         discard();
-        FetchWait wait = new FetchWait(params, context, subscriptions, executor, respond);
-        wait.begin();
+        LongFunction<FetchWait> begin = timeoutMs -> {
+            FetchWait begun = new FetchWait(params, timeoutMs, context, subscriptions, executor, respond);
+            begun.begin();
+            return begun;
+        };
+        FetchWait wait = params.isFromFollower()
+                ? fetches.awaitedFollowers().beginWait(params, begin)
+                : begin.apply(params.maxWaitMs);
         due.waiting = wait;
         List<FetchSlot> slots = due.collect();
         // Iterate by index, because an executor that responds on this thread changes the list.

@@ -32,11 +32,12 @@ public final class FetchWait extends TimerTask {
 
     FetchWait(
             FetchParams params,
+            long timeoutMs,
             PartitionContext context,
             int partitions,
             Executor executor,
             Consumer<FetchWait> respond) {
-        super(params.maxWaitMs);
+        super(timeoutMs);
         this.params = params;
         this.context = context;
         this.partitions = partitions;

@@ -1,9 +1,15 @@
 package io.regent.broker.replica.serving;
 
+import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.replica.FetchWatchers;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
+import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.storage.internals.log.FetchParams;
 
 /** What the fetches of one broker share. Any thread may call it. */
 public final class Fetches {
@@ -11,11 +17,28 @@ public final class Fetches {
     final PartitionContext context;
     final FetchReader reader;
     private final AtomicLong metadataUpdates = new AtomicLong();
+    private final AtomicLong topicUpdates = new AtomicLong();
+    private final AwaitedFollowers awaitedFollowers;
+    private volatile Map<Uuid, String> topicNames = Map.of();
 
     public Fetches(PartitionRegistry partitions, PreferredReadReplica preferred, PartitionContext context) {
         this.context = context;
         this.reader = new FetchReader(partitions, preferred, context);
-        context.metadata().addListener((now, deleted) -> metadataUpdates.incrementAndGet());
+        this.awaitedFollowers = new AwaitedFollowers(partitions, context.time());
+        context.metadata().addListener(this::onMetadata);
+    }
+
+    private void onMetadata(MetadataSnapshot now, Collection<TopicPartition> deleted) {
+        metadataUpdates.incrementAndGet();
+        if (!deleted.isEmpty() || !now.namesById().equals(topicNames)) {
+            topicUpdates.incrementAndGet();
+            awaitedFollowers.onDeleted(deleted);
+        }
+        topicNames = now.namesById();
+    }
+
+    public AwaitedFollowers awaitedFollowers() {
+        return awaitedFollowers;
     }
 
     /** A set without partitions. It must be closed. */
@@ -27,7 +50,11 @@ public final class Fetches {
         return context.operations().fetch();
     }
 
-    long metadataUpdates() {
-        return metadataUpdates.get();
+    /**
+     * Counts the updates of the metadata that may change the response to such a fetch. Leaders and ISRs in the metadata
+     * matter only to consumers, which may be sent to another replica.
+     */
+    long metadataUpdatesFor(FetchParams params) {
+        return params.isFromFollower() ? topicUpdates.get() : metadataUpdates.get();
     }
 }

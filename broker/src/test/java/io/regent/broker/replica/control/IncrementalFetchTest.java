@@ -361,6 +361,67 @@ class IncrementalFetchTest {
         assertThat(follower.poll()).singleElement().matches(data -> data.highWatermark() == 1);
     }
 
+    @Test
+    void anElectionEndsTheWaitOfAFollowerThatDoesNotFetchThePartitionYet() {
+        Client follower = idleFollower();
+        follower.request();
+
+        assign(1, 1, 1, 2);
+
+        assertThat(follower.wait.hasEnded()).isTrue();
+    }
+
+    @Test
+    void anElectionDoesNotEndTheWaitOfAConsumer() {
+        assign(0, 1, 1, 2);
+        Client consumer = new Client(CONSUMER, FetchIsolation.HIGH_WATERMARK, 1, 1);
+        consumer.poll();
+        consumer.request();
+
+        assign(1, 1, 1, 2);
+
+        assertThat(consumer.wait.hasEnded()).isFalse();
+    }
+
+    @Test
+    void aFollowersWaitsGrowSlowlyUntilItHasFetchedTheNewPartition() {
+        Client follower = idleFollower();
+        assign(1, 1, 1, 2);
+        assertThat(timeoutOfNextWaitMs(follower)).isEqualTo(2);
+
+        broker.time.sleep(400);
+        assertThat(timeoutOfNextWaitMs(follower)).isEqualTo(100);
+
+        follower.seek(1, 0);
+        assertThat(timeoutOfNextWaitMs(follower)).isEqualTo(follower.params.maxWaitMs);
+    }
+
+    @Test
+    void aPartitionThatMovesAwayDoesNotShortenAFollowersWaits() {
+        Client follower = idleFollower();
+        assign(1, 1, 1, 2);
+        assign(1, 3, 1, 2, 3);
+
+        assertThat(timeoutOfNextWaitMs(follower)).isEqualTo(follower.params.maxWaitMs);
+    }
+
+    @Test
+    void metadataAboutBrokersDoesNotMakeAFollowerReadItsIdlePartitions() {
+        Client follower = idleFollower();
+
+        broker.aliveBrokers(1, 2);
+        follower.poll();
+
+        assertThat(follower.set.wanted()).isEmpty();
+    }
+
+    private static long timeoutOfNextWaitMs(Client client) {
+        assertThat(client.request()).isFalse();
+        long timeoutMs = client.wait.delayMs;
+        client.receive();
+        return timeoutMs;
+    }
+
     private Client idleFollower() {
         assign(0, 1, 1, 2);
         Client follower = new Client(2, FetchIsolation.LOG_END, 1, 1);

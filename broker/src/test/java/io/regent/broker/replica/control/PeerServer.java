@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
@@ -40,6 +41,12 @@ public final class PeerServer implements AutoCloseable {
 
     /** The partitions that a fetch named first. */
     final Set<TopicPartition> namedFirst = ConcurrentHashMap.newKeySet();
+
+    /** The connections on which fetches have arrived. */
+    final Set<String> connections = ConcurrentHashMap.newKeySet();
+
+    /** Whether the next fetch gets no response, as if the network had lost its connection. */
+    final AtomicBoolean losesNextFetch = new AtomicBoolean();
 
     volatile short newestFetchVersion = ApiKeys.FETCH.latestVersion();
     /** A false answer to ListOffsets. */
@@ -72,6 +79,10 @@ public final class PeerServer implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // both outcomes are answered
     private void fetch(Request request) {
         fetches.incrementAndGet();
+        connections.add(request.context().connectionId);
+        if (losesNextFetch.getAndSet(false)) {
+            return;
+        }
         FetchRequest body = request.body(FetchRequest.class);
         lastWaitMs = body.maxWait();
         FetchParams params = new FetchParams(

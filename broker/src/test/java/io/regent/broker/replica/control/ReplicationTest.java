@@ -226,7 +226,7 @@ class ReplicationTest {
     }
 
     @Test
-    void aPartitionAssignedWhileAFetchIsParkedIsFetchedAtOnce() throws Exception {
+    void aPartitionAssignedWhileAFetchIsParkedIsFetchedAtOnceOnTheSameConnection() throws Exception {
         stop();
         start(60_000);
         var other = new TopicPartition("orders", 1);
@@ -243,10 +243,27 @@ class ReplicationTest {
                 .append(TestRecords.clientRequest((short) -1, 30_000, false, Map.of(other, TestRecords.batch("a"))));
         assertThat(produced.orTimeout(20, TimeUnit.SECONDS).join().get(other).error)
                 .isEqualTo(Errors.NONE);
+        assertThat(serverOne.connections).hasSize(1);
     }
 
     @Test
-    void aPartitionWhoseLeaderIsStillToLearnOfItDoesNotWaitForAFetchOfOthersThatIsParked() throws Exception {
+    void anOverdueFetchIsAbandonedForAnAssignment() {
+        elect(1, 1, 1, 2);
+        await().atMost(TIMEOUT).until(() -> serverOne.lastWaitMs == 500);
+        serverOne.losesNextFetch.set(true);
+        await().atMost(TIMEOUT).untilFalse(serverOne.losesNextFetch);
+
+        elect(1, 2, 1, 2);
+
+        assertThat(produce(one, -1, "a").orTimeout(20, TimeUnit.SECONDS).join().error)
+                .isEqualTo(Errors.NONE);
+        assertThat(serverOne.connections).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPartitionWhoseLeaderIsStillToLearnOfItDoesNotWaitForAFetchOfOthersThatIsParked(boolean refusedFirst)
+            throws Exception {
         stop();
         start(60_000);
         for (TestBroker broker : List.of(one, two)) {
@@ -263,8 +280,16 @@ class ReplicationTest {
         int before = serverOne.fetches.get();
         var next = state(1, 2, 20, List.of(1, 2)).setReplicas(List.of(1, 2));
         two.leaderAndIsr(next);
-        // Until the brief fetches after an assignment are over.
-        await().atMost(TIMEOUT).until(() -> serverOne.fetches.get() >= before + 2 && serverOne.lastWaitMs > 10);
+        if (refusedFirst) {
+            // A record of the other partition ends the parked fetch, so that the follower asks in the new epoch.
+            var other = Map.of(new TopicPartition("orders", 1), TestRecords.batch("a"));
+            one.replicas
+                    .appends()
+                    .append(TestRecords.clientRequest((short) 1, 30_000, false, other))
+                    .join();
+            // Until the brief fetches after an assignment are over.
+            await().atMost(TIMEOUT).until(() -> serverOne.fetches.get() >= before + 2 && serverOne.lastWaitMs > 10);
+        }
         one.leaderAndIsr(next);
 
         assertThat(produce(one, -1, "a").orTimeout(20, TimeUnit.SECONDS).join().error)

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.yammer.metrics.core.Meter;
+import io.regent.broker.log.manager.DeferredGauges;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -11,12 +12,13 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
+import org.apache.kafka.server.util.Scheduler;
 
 /**
  * The beans of one fetcher and of its partitions' lags, under Kafka's names. Only the fetcher's thread calls it.
  *
- * <p>Registering a bean takes longer than fetching a partition. So a partition gets its bean at its second refresh,
- * and the first fetches from a new leader do not wait for that.
+ * <p>Registering a bean takes longer than fetching a partition. So a partition gets its bean no earlier than at its
+ * second refresh, and the first fetches from a new leader do not wait for that.
  */
 public final class FetcherMetrics implements AutoCloseable {
     /** Longer than a failover, and shorter than the interval at which anybody collects metrics. */
@@ -27,7 +29,7 @@ public final class FetcherMetrics implements AutoCloseable {
     private static final String LAG = "ConsumerLag";
 
     private final KafkaMetricsGroup stats = new KafkaMetricsGroup("kafka.server", "FetcherStats");
-    private final KafkaMetricsGroup lagGroup = new KafkaMetricsGroup("kafka.server", "FetcherLagMetrics");
+    private final DeferredGauges lagGauges;
     private final String name;
     private final ImmutableMap<String, String> tags;
     private final Map<String, FetcherMetrics> shown;
@@ -40,7 +42,9 @@ public final class FetcherMetrics implements AutoCloseable {
     private long dueMs;
 
     /** @param shown the fetchers with beans, by name: one that is ending may still have the name of its successor */
-    FetcherMetrics(String name, Node leader, Map<String, FetcherMetrics> shown) {
+    FetcherMetrics(String name, Node leader, Map<String, FetcherMetrics> shown, Scheduler scheduler) {
+        this.lagGauges = new DeferredGauges(
+                new KafkaMetricsGroup("kafka.server", "FetcherLagMetrics"), Map.of("clientId", name), scheduler);
         this.name = name;
         this.tags = ImmutableMap.of(
                 "clientId", name, "brokerHost", leader.host(), "brokerPort", Integer.toString(leader.port()));
@@ -84,14 +88,9 @@ public final class FetcherMetrics implements AutoCloseable {
     private void showLags(Map<TopicPartition, Long> present) {
         Set<TopicPartition> before = lags.keySet();
         lags = present;
-        Sets.difference(before, present.keySet()).forEach(gone -> lagGroup.removeMetric(LAG, tagsOf(gone)));
+        Sets.difference(before, present.keySet()).forEach(lagGauges::remove);
         Sets.difference(present.keySet(), before)
-                .forEach(added -> lagGroup.newGauge(LAG, () -> lags.getOrDefault(added, 0L), tagsOf(added)));
-    }
-
-    private ImmutableMap<String, String> tagsOf(TopicPartition partition) {
-        return ImmutableMap.of(
-                "clientId", name, "topic", partition.topic(), "partition", Integer.toString(partition.partition()));
+                .forEach(added -> lagGauges.add(added, Map.of(LAG, () -> lags.getOrDefault(added, 0L))));
     }
 
     double fetchesPerSecond() {

@@ -1,13 +1,12 @@
 package io.regent.broker.replica;
 
-import java.util.LinkedHashMap;
+import com.google.common.collect.Maps;
+import io.regent.broker.log.manager.DeferredGauges;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
+import org.apache.kafka.server.util.Scheduler;
 
 /**
  * The beans of single partitions under Kafka's names ({@code kafka.cluster:type=Partition}). All are 0 where this broker does not
@@ -26,34 +25,23 @@ final class PartitionGauges implements AutoCloseable {
                             .map(log -> log.highWatermark() - log.lastStableOffset())
                             .orElse(0L));
 
-    private final KafkaMetricsGroup group = new KafkaMetricsGroup("kafka.cluster", "Partition");
-    private final Set<TopicPartition> shown = ConcurrentHashMap.newKeySet();
+    private final DeferredGauges gauges;
+
+    PartitionGauges(Scheduler scheduler) {
+        this.gauges = new DeferredGauges(new KafkaMetricsGroup("kafka.cluster", "Partition"), Map.of(), scheduler);
+    }
 
     void add(Partition partition) {
-        if (shown.add(partition.topicPartition())) {
-            GAUGES.forEach((name, value) -> {
-                Supplier<Long> reading = () -> value.applyAsLong(partition);
-                group.newGauge(name, reading, tags(partition.topicPartition()));
-            });
-        }
+        gauges.add(
+                partition.topicPartition(), Maps.transformValues(GAUGES, value -> () -> value.applyAsLong(partition)));
     }
 
     void remove(TopicPartition partition) {
-        if (shown.remove(partition)) {
-            GAUGES.keySet().forEach(name -> group.removeMetric(name, tags(partition)));
-        }
-    }
-
-    private static Map<String, String> tags(TopicPartition partition) {
-        // Kafka's order, which is part of the bean's name.
-        Map<String, String> tags = new LinkedHashMap<>();
-        tags.put("topic", partition.topic());
-        tags.put("partition", Integer.toString(partition.partition()));
-        return tags;
+        gauges.remove(partition);
     }
 
     @Override
     public void close() {
-        Set.copyOf(shown).forEach(this::remove);
+        gauges.clear();
     }
 }

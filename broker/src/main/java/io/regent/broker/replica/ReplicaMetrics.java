@@ -10,6 +10,7 @@ import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
+import org.apache.kafka.server.util.Scheduler;
 
 /**
  * The replica manager's beans under Kafka's names ({@code kafka.server:type=ReplicaManager}). Any thread may mark;
@@ -27,8 +28,15 @@ public final class ReplicaMetrics implements AutoCloseable {
     private final Meter expands = group.newMeter("IsrExpandsPerSec", "expands", TimeUnit.SECONDS);
     private final Meter failures = group.newMeter("FailedIsrUpdatesPerSec", "failedUpdates", TimeUnit.SECONDS);
 
-    private final PartitionGauges partitionGauges = new PartitionGauges();
+    private final PartitionGauges partitionGauges;
+    private final Scheduler scheduler;
     private final Map<String, FetcherMetrics> shownFetchers = new ConcurrentHashMap<>();
+
+    /** @param scheduler registers the beans of single partitions, if there are many */
+    public ReplicaMetrics(Scheduler scheduler) {
+        this.scheduler = scheduler;
+        this.partitionGauges = new PartitionGauges(scheduler);
+    }
 
     /** Shows a partition of this broker until it is removed. */
     void add(Partition partition) {
@@ -58,7 +66,7 @@ public final class ReplicaMetrics implements AutoCloseable {
     }
 
     public FetcherMetrics ofFetcher(String name, Node leader) {
-        return new FetcherMetrics(name, leader, shownFetchers);
+        return new FetcherMetrics(name, leader, shownFetchers, scheduler);
     }
 
     /** Registers the gauges that count partitions. */

@@ -2,6 +2,8 @@ package io.regent.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.FakeScheduler;
+import io.regent.broker.log.FakeTime;
 import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,7 +20,7 @@ class FetcherMetricsTest {
     private final Map<String, FetcherMetrics> shown = new HashMap<>();
 
     private FetcherMetrics fetcher() {
-        return new FetcherMetrics("measured", new Node(2, "leader", 9092), shown);
+        return new FetcherMetrics("measured", new Node(2, "leader", 9092), shown, new FakeScheduler(new FakeTime(0)));
     }
 
     @Test

@@ -112,7 +112,7 @@ public final class ReplicaManager implements AutoCloseable {
                 environment.brokerEpoch(),
                 environment.allowsWrites(),
                 new DelayedOperations(),
-                new ReplicaMetrics(),
+                new ReplicaMetrics(environment.scheduler()),
                 environment.traffic(),
                 new ReplicationThrottles(settings, environment.sensors(), environment.time()));
         this.epochs = epochs;

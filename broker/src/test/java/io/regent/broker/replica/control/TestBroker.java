@@ -127,7 +127,7 @@ public final class TestBroker implements AutoCloseable {
                 brokerEpoch::get,
                 fence::allowsWrites,
                 new DelayedOperations(),
-                new ReplicaMetrics(),
+                new ReplicaMetrics(scheduler),
                 traffic,
                 new ReplicationThrottles(settings, new Metrics(clock), clock));
         logs.startup(this::configOf, replicas.logDirFailureListener());

@@ -61,8 +61,8 @@ public final class LogManager implements AutoCloseable {
     private final LogMoves moves;
     private final LogHousekeeping housekeeping;
     private final FutureLogs futures;
-    private final LogMetrics metrics = new LogMetrics();
-    private final CurrentLogs logs = new CurrentLogs(metrics);
+    private final LogMetrics metrics;
+    private final CurrentLogs logs;
     private final Map<TopicPartition, File> damaged = new ConcurrentHashMap<>();
     private final Map<TopicPartition, CompletableFuture<?>> provisional = new ConcurrentHashMap<>();
     private volatile Function<String, NewLogOverrides> topicOverrides = topic -> NewLogOverrides.of(new Properties());
@@ -79,6 +79,8 @@ public final class LogManager implements AutoCloseable {
     public LogManager(
             LogManagerSettings settings, Time time, Scheduler scheduler, LogValidator.MetricsRecorder refusals) {
         this.settings = settings;
+        this.metrics = new LogMetrics(scheduler);
+        this.logs = new CurrentLogs(metrics);
         this.failures = new LogDirFailures(settings.logDirs().size());
         this.environment = new LogEnvironment(
                 time,
@@ -178,10 +180,13 @@ public final class LogManager implements AutoCloseable {
 
     /** A configuration takes about 7 KB, more than the rest of a log, so a topic's logs share one. */
     private LogConfig configOfNewLog(String topic, Properties overrides) {
+        Optional<LogConfig> shared = logs.anyOf(topic).map(PartitionLog::config);
+        if (shared.isPresent() && TopicOverrides.setBy(shared.get()).equals(overrides)) {
+            return shared.get();
+        }
+        // The settings may still be the same, once those that are ignored have been left out.
         LogConfig config = configOf(topic, overrides);
-        return logs.anyOf(topic)
-                .map(PartitionLog::config)
-                .filter(other -> other.equals(config) && other.overriddenConfigs.equals(config.overriddenConfigs))
+        return shared.filter(other -> other.equals(config) && other.overriddenConfigs.equals(config.overriddenConfigs))
                 .orElse(config);
     }
 

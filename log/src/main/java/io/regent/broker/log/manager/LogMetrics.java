@@ -1,13 +1,12 @@
 package io.regent.broker.log.manager;
 
 import io.regent.broker.log.PartitionLog;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
+import org.apache.kafka.server.util.Scheduler;
 
 /**
  * Shows logs and log directories in JMX under the names that dashboards for Kafka read ({@code kafka.log:type=Log} and
@@ -16,15 +15,19 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 final class LogMetrics {
     private static final String GROUP = "kafka.log";
 
-    private final KafkaMetricsGroup perLog = new KafkaMetricsGroup(GROUP, "Log");
+    private final DeferredGauges perLog;
     private final KafkaMetricsGroup perManager = new KafkaMetricsGroup(GROUP, "LogManager");
 
+    LogMetrics(Scheduler scheduler) {
+        this.perLog = new DeferredGauges(new KafkaMetricsGroup(GROUP, "Log"), Map.of(), scheduler);
+    }
+
     void add(PartitionLog log) {
-        gaugesOf(log).forEach((name, value) -> perLog.newGauge(name, value, tags(log.topicPartition())));
+        perLog.add(log.topicPartition(), gaugesOf(log));
     }
 
     void remove(PartitionLog log) {
-        gaugesOf(log).keySet().forEach(name -> perLog.removeMetric(name, tags(log.topicPartition())));
+        perLog.remove(log.topicPartition());
     }
 
     private static Map<String, Supplier<Number>> gaugesOf(PartitionLog log) {
@@ -33,14 +36,6 @@ final class LogMetrics {
                 "LogStartOffset", log::logStartOffset,
                 "LogEndOffset", log::logEndOffset,
                 "Size", log::sizeInBytes);
-    }
-
-    private static Map<String, String> tags(TopicPartition topicPartition) {
-        // The tags are in Kafka's order, because the order is part of the bean's name.
-        Map<String, String> tags = new LinkedHashMap<>();
-        tags.put("topic", topicPartition.topic());
-        tags.put("partition", Integer.toString(topicPartition.partition()));
-        return tags;
     }
 
     /**

@@ -327,9 +327,11 @@ public record ClusterFiles(Path directory) {
         String copies = Integer.toString(Math.min(INTERNAL_REPLICATION, brokers));
         Map<String, String> properties = new LinkedHashMap<>();
         properties.put("log.dirs", logDir(NodeName.broker(id), 1).toString());
-        // The default of Kafka 4 (KIP-1030): a killed broker recovers its logs before it serves, and can use two cores
-        // for that.
-        properties.put("num.recovery.threads.per.data.dir", "2");
+        // This is Regent's default. It is written out so that Kafka's brokers in a comparison also recover on all
+        // cores.
+        properties.put(
+                "num.recovery.threads.per.data.dir",
+                Integer.toString(Runtime.getRuntime().availableProcessors()));
         properties.put("default.replication.factor", copies);
         properties.put("offsets.topic.replication.factor", copies);
         properties.put("transaction.state.log.replication.factor", copies);

@@ -41,7 +41,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     private File dir;
 
     /** The content of the file. Guarded by the lock "writing". */
-    private List<EpochEntry> stored = List.of();
+    private List<EpochEntry> stored;
 
     /** False while the file is that of a killed process, which may not have flushed it. Guarded by "writing". */
     private boolean durable;
@@ -50,12 +50,14 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     private boolean scheduled;
     private boolean abandoned;
 
-    EpochCheckpoint(File dir, LogEnvironment environment, boolean clean) throws IOException {
+    /** @param stored the content of the file */
+    EpochCheckpoint(File dir, List<EpochEntry> stored, LogEnvironment environment, boolean clean) throws IOException {
         super(newFile(dir), environment.failures());
         this.environment = environment;
         this.logDir = dir.getParent();
         this.taskName = "leader-epochs-" + dir.getName();
         this.dir = dir;
+        this.stored = List.copyOf(stored);
         this.durable = clean;
     }
 
@@ -63,7 +65,6 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     @Override
     public List<EpochEntry> read() {
         synchronized (writing) {
-            stored = List.copyOf(super.read());
             return stored;
         }
     }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -32,8 +33,29 @@ final class InterruptedSwaps {
         this.time = time;
     }
 
-    void finishOrUndo() throws IOException {
-        List<File> swaps = removeUnfinished();
+    /** @return the files that the directory has afterwards */
+    File[] finishOrUndo() throws IOException {
+        File[] found = files();
+        for (File file : found) {
+            if (!file.canRead()) {
+                throw new IOException("Cannot read " + file);
+            }
+        }
+        if (Stream.of(found).noneMatch(InterruptedSwaps::isTemporary)) {
+            return found;
+        }
+        finish(removeUnfinished(found));
+        return files();
+    }
+
+    private static boolean isTemporary(File file) {
+        String name = file.getName();
+        return name.endsWith(LogFileUtils.DELETED_FILE_SUFFIX)
+                || name.endsWith(SegmentFiles.CLEANED_SUFFIX)
+                || name.endsWith(SegmentFiles.SWAP_SUFFIX);
+    }
+
+    private void finish(List<File> swaps) throws IOException {
         if (swaps.isEmpty()) {
             return;
         }
@@ -50,14 +72,11 @@ final class InterruptedSwaps {
     }
 
     /** Removes files of incomplete changes. @return the swap files of complete ones */
-    private List<File> removeUnfinished() throws IOException {
+    private static List<File> removeUnfinished(File[] found) throws IOException {
         List<File> swaps = new ArrayList<>();
         List<File> cleaned = new ArrayList<>();
         long lowestCleaned = Long.MAX_VALUE;
-        for (File file : files()) {
-            if (!file.canRead()) {
-                throw new IOException("Cannot read " + file);
-            }
+        for (File file : found) {
             if (file.getName().endsWith(LogFileUtils.DELETED_FILE_SUFFIX)) {
                 Files.deleteIfExists(file.toPath());
             } else if (file.getName().endsWith(SegmentFiles.CLEANED_SUFFIX)) {
@@ -111,10 +130,6 @@ final class InterruptedSwaps {
     }
 
     private File[] files() throws IOException {
-        File[] found = dir.listFiles(File::isFile);
-        if (found == null) {
-            throw new IOException("Cannot list " + dir);
-        }
-        return found;
+        return SegmentFiles.list(dir);
     }
 }

@@ -282,7 +282,7 @@ final class LogAppender {
         int bytes = checked.records().sizeInBytes();
         RollParams params = new RollParams(
                 config.maxSegmentMs(), config.segmentSize, info.maxTimestamp(), info.lastOffset(), bytes, nowMs);
-        LogSegment active = store.active();
+        LogSegment active = store.activeForAppend();
         // shouldRoll checks that the indexes have room for one entry, which is enough only for a single batch.
         if (!active.shouldRoll(params)
                 && (checked.batchCount() == 1

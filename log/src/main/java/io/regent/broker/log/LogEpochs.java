@@ -25,12 +25,14 @@ final class LogEpochs extends LeaderEpochFileCache {
     }
 
     /**
-     * Reads the epochs in the log's directory.
+     * Continues the epochs in the log's directory.
      *
+     * @param stored what {@link MetadataFiles#readEpochs} found there
      * @param clean whether the log was closed cleanly
      */
-    static LogEpochs open(File dir, LogEnvironment environment, boolean clean) throws IOException {
-        return new LogEpochs(LogDirNames.parse(dir), new EpochCheckpoint(dir, environment, clean));
+    static LogEpochs open(File dir, List<EpochEntry> stored, LogEnvironment environment, boolean clean)
+            throws IOException {
+        return new LogEpochs(LogDirNames.parse(dir), new EpochCheckpoint(dir, stored, environment, clean));
     }
 
     @Override

@@ -2,21 +2,23 @@ package io.regent.broker.log;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidOffsetException;
 import org.apache.kafka.storage.internals.log.CorruptIndexException;
+import org.apache.kafka.storage.internals.log.EpochEntry;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
@@ -51,8 +53,8 @@ public final class LogLoader {
     private final SegmentFiles files;
     private final LogEpochs epochs;
 
-    /** Bytes that recovery truncated from segments, by base offset; each segment is recovered once. */
-    private final Map<Long, Integer> truncatedBytes = new HashMap<>();
+    /** What recovery found in segments, by base offset; each segment is recovered once. */
+    private final Map<Long, SegmentRecovery.Result> recovered = new HashMap<>();
 
     /** Producer state that goes from one recovered segment to the next; recreating it would list the directory each time. */
     private Optional<ProducerStateManager> recoveredProducers = Optional.empty();
@@ -79,7 +81,9 @@ public final class LogLoader {
         }
     }
 
-    private LogLoader(File dir, LogConfig config, Checkpoints origin, LogEnvironment environment) throws IOException {
+    private LogLoader(
+            File dir, LogConfig config, Checkpoints origin, List<EpochEntry> storedEpochs, LogEnvironment environment)
+            throws IOException {
         this.dir = dir;
         this.config = config;
         this.origin = origin;
@@ -87,7 +91,7 @@ public final class LogLoader {
         this.topicPartition = LogDirNames.parse(dir);
         this.segments = new Segments(topicPartition);
         this.files = new SegmentFiles(environment, segments);
-        this.epochs = LogEpochs.open(dir, environment, origin.clean());
+        this.epochs = LogEpochs.open(dir, storedEpochs, environment, origin.clean());
     }
 
     /**
@@ -107,49 +111,48 @@ public final class LogLoader {
     public static Opened openAndReport(
             File dir, LogConfig config, Checkpoints origin, LogEnvironment environment, Optional<Uuid> topicId)
             throws IOException {
-        Files.createDirectories(dir.toPath());
-        DamagedMetadataFiles.dropUnreadableTopicId(dir);
-        Checkpoints known = DamagedMetadataFiles.dropUnreadableEpochs(dir) ? origin.withFullRecovery() : origin;
-        LogLoader loader = new LogLoader(dir, config, known, environment);
+        if (!dir.isDirectory()) {
+            Files.createDirectories(dir.toPath());
+        }
+        Optional<Uuid> storedId = MetadataFiles.readTopicId(dir);
+        Optional<List<EpochEntry>> storedEpochs = MetadataFiles.readEpochs(dir);
+        Checkpoints known = storedEpochs.isPresent() ? origin : origin.withFullRecovery();
+        LogLoader loader = new LogLoader(dir, config, known, storedEpochs.orElse(List.of()), environment);
         SegmentStore.LoadedLog loaded = LogEnvironment.readingFiles(loader::load);
         SegmentStore store = new SegmentStore(dir, config, loader.segments, environment, loaded);
-        PartitionLog log = new PartitionLog(store, loader.epochs, loader.producers, loaded.logStartOffset(), topicId);
+        PartitionLog log = new PartitionLog(store, loader.epochs, loader.producers, loaded.logStartOffset(), storedId);
+        topicId.ifPresent(log::assignTopicId);
         return new Opened(log, loader.truncated);
     }
 
     private SegmentStore.LoadedLog load() throws IOException {
-        new InterruptedSwaps(dir, config, environment.time()).finishOrUndo();
+        File[] found = new InterruptedSwaps(dir, config, environment.time()).finishOrUndo();
         if (!origin.clean()) {
             // A truncation before the crash may have removed the epochs above the recovery point. Recovery rebuilds the
             // valid epochs from the records.
             epochs.truncateFromEndAsyncFlush(origin.recoveryPoint());
         }
-        splittingOverflows(() -> {
-            segments.close();
-            segments.clear();
-            openSegments();
-        });
+        try {
+            openSegments(found);
+        } catch (LogSegmentOffsetOverflowException e) {
+            split(e.segment);
+            splittingOverflows(() -> {
+                segments.close();
+                segments.clear();
+                openSegments(SegmentFiles.list(dir));
+            });
+        }
         if (!LogDirNames.isDeleted(dir) && !origin.clean()) {
             splittingOverflows(this::recoverUnflushed);
         }
         OptionalLong endBefore = LogDirNames.isDeleted(dir) ? OptionalLong.empty() : endOrDiscard();
         if (segments.isEmpty()) {
-            segments.add(LogSegment.open(
-                    dir,
-                    origin.logStartOffset(),
-                    config,
-                    environment.time(),
-                    config.initFileSize(),
-                    config.preallocate));
+            segments.add(SegmentOpener.first(dir, origin.logStartOffset(), config, environment.time()));
         }
         LogSegment active = segments.activeSegment();
-        // A loaded index has no free space. Resize the active segment's indexes, but never below their contents, as the
-        // limit may have been lowered.
-        active.offsetIndex()
-                .resize(Math.max(config.maxIndexSize, active.offsetIndex().sizeInBytes()));
-        active.timeIndex()
-                .resize(Math.max(config.maxIndexSize, active.timeIndex().sizeInBytes()));
-        long end = active.readNextOffset();
+        requireWritable(active.offsetIndexFile());
+        requireWritable(active.timeIndexFile());
+        long end = endBefore.isPresent() ? endBefore.getAsLong() : nextOffset(active);
         // After an unclean shutdown only a flush may advance the recovery point: a second crash must recover again.
         long recoveryPoint = origin.clean() && endBefore.isPresent() ? end : Math.min(origin.recoveryPoint(), end);
         long logStart = Math.max(
@@ -164,10 +167,15 @@ public final class LogLoader {
                 rebuiltBelow(recoveryPoint, end));
     }
 
+    /** An index that cannot be written must fail the start, although it is not mapped until its first use. */
+    private static void requireWritable(File index) throws IOException {
+        new RandomAccessFile(index, "rw").close();
+    }
+
     /** The recovered segments whose records all lie below the recovery point. */
     private List<LogSegment> rebuiltBelow(long recoveryPoint, long end) {
         List<LogSegment> rebuilt = new ArrayList<>();
-        for (long base : truncatedBytes.keySet()) {
+        for (long base : recovered.keySet()) {
             if (segments.higherSegment(base).map(LogSegment::baseOffset).orElse(end) <= recoveryPoint) {
                 segments.get(base).filter(segment -> segment.size() > 0).ifPresent(rebuilt::add);
             }
@@ -180,7 +188,10 @@ public final class LogLoader {
         Optional<ProducerStateManager> atEnd =
                 recoveredProducers.filter(state -> state.mapEndOffset() == end && end > logStart);
         producers = atEnd.isPresent() ? atEnd.get() : newProducers();
-        producers.removeStraySnapshots(segments.baseOffsets());
+        // The search for stray snapshots lists the directory again, so a log without snapshots skips it.
+        if (producers.latestSnapshotOffset().isPresent()) {
+            producers.removeStraySnapshots(segments.baseOffsets());
+        }
         if (atEnd.isPresent()) {
             producers.removeExpiredProducers(environment.time().milliseconds());
         } else {
@@ -198,37 +209,36 @@ public final class LogLoader {
                 work.run();
                 return;
             } catch (LogSegmentOffsetOverflowException e) {
-                deleteSnapshots(files.split(e.segment, dir, config).removed());
+                split(e.segment);
             }
         }
         throw new IOException("More than " + MAX_SPLITS + " segments of " + dir + " overflow their indexes");
     }
 
-    /** Opens the segments in ascending order, because a segment's transactions may depend on earlier segments. */
-    private void openSegments() throws IOException {
-        File[] found = dir.listFiles(File::isFile);
-        if (found == null) {
-            throw new IOException("Cannot list " + dir);
-        }
-        Arrays.sort(found, Comparator.comparing(File::getName));
-        for (File file : found) {
-            if (SegmentFiles.isIndexFile(file)) {
-                removeIfOrphan(file);
-            } else if (SegmentFiles.isLogFile(file)) {
-                openSegment(LogFileUtils.offsetFromFile(file));
-            }
-        }
+    private void split(LogSegment overflowed) throws IOException {
+        deleteSnapshots(files.split(overflowed, dir, config).removed());
     }
 
-    private void removeIfOrphan(File index) throws IOException {
-        if (!LogFileUtils.logFile(dir, LogFileUtils.offsetFromFile(index)).exists()) {
-            LOG.warn("Deleting index file {}, which has no log file", index);
-            Files.deleteIfExists(index.toPath());
+    /** Opens the segments in ascending order, because a segment's transactions may depend on earlier segments. */
+    private void openSegments(File[] found) throws IOException {
+        SortedSet<Long> baseOffsets = new TreeSet<>();
+        for (File file : found) {
+            if (SegmentFiles.isLogFile(file)) {
+                baseOffsets.add(LogFileUtils.offsetFromFile(file));
+            }
+        }
+        for (File file : found) {
+            if (SegmentFiles.isIndexFile(file) && !baseOffsets.contains(LogFileUtils.offsetFromFile(file))) {
+                LOG.warn("Deleting index file {}, which has no log file", file);
+                Files.deleteIfExists(file.toPath());
+            }
+        }
+        for (long baseOffset : baseOffsets) {
+            openSegment(baseOffset);
         }
     }
 
     private void openSegment(long baseOffset) throws IOException {
-        boolean timeIndexIsNew = !LogFileUtils.timeIndexFile(dir, baseOffset).exists();
         LogSegment segment = SegmentOpener.existing(dir, baseOffset, config, environment.time());
         if (!origin.clean() && baseOffset >= origin.recoveryPoint()) {
             // This segment is recovered later in any case, and its epochs must be read after those of the earlier
@@ -237,15 +247,21 @@ public final class LogLoader {
             return;
         }
         try {
-            segment.sanityCheck(timeIndexIsNew);
+            segment.sanityCheck(!segment.timeIndexFile().exists());
         } catch (NoSuchFileException e) {
             LOG.warn("{}. Rebuilding the index from the log file.", e.getMessage());
+            segment = unmapped(segment);
             recover(segment);
         } catch (CorruptIndexException e) {
             LOG.warn("An index of segment {} is corrupt; rebuilding it: {}", segment, e.getMessage());
+            segment = unmapped(segment);
             recover(segment);
         }
         segments.add(segment);
+    }
+
+    private LogSegment unmapped(LogSegment segment) {
+        return SegmentOpener.withUnmappedIndexes(segment, config, environment.time());
     }
 
     /** Rebuilds a segment's indexes and truncates it at the first corrupt batch. @return bytes truncated */
@@ -256,12 +272,8 @@ public final class LogLoader {
         ProducerStateManager scratch = recoveredProducers.get();
         new ProducerStateLoader(segments, environment.time())
                 .rebuild(scratch, origin.logStartOffset(), segment.baseOffset(), false);
-        int bytes = new SegmentRecovery(segment, config.indexInterval, scratch, epochs).run();
+        SegmentRecovery.Result result = new SegmentRecovery(segment, config.indexInterval, scratch, epochs).run();
         boolean isActive = segments.lastSegment().filter(segment::equals).isPresent();
-        if (!isActive) {
-            segment.offsetIndex().trimToValidSize();
-            segment.timeIndex().trimToValidSize();
-        }
         // Let the producer state drop the completed transactions.
         scratch.onHighWatermarkUpdated(Long.MAX_VALUE);
         if (!isActive || segment.size() >= MIN_SNAPSHOT_SEGMENT_BYTES) {
@@ -269,16 +281,17 @@ public final class LogLoader {
             // incomplete snapshot.
             Optional<File> unused = scratch.takeSnapshot(false);
         }
-        truncatedBytes.merge(segment.baseOffset(), bytes, Math::max);
-        truncated |= bytes > 0;
-        return bytes;
+        recovered.put(segment.baseOffset(), result);
+        truncated |= result.truncatedBytes() > 0;
+        return result.truncatedBytes();
     }
 
     private void recoverUnflushed() throws IOException {
         List<LogSegment> unflushed = List.copyOf(segments.values(origin.recoveryPoint(), Long.MAX_VALUE));
         Iterator<LogSegment> rest = unflushed.iterator();
         while (rest.hasNext()) {
-            LogSegment segment = rest.next();
+            LogSegment segment = unmapped(rest.next());
+            segments.add(segment);
             int bytes = recoverOrEmpty(segment);
             if (bytes > 0) {
                 LOG.warn(
@@ -286,7 +299,7 @@ public final class LogLoader {
                         segment.baseOffset(),
                         topicPartition,
                         bytes,
-                        segment.readNextOffset());
+                        nextOffset(segment));
                 List<LogSegment> beyond = new ArrayList<>();
                 rest.forEachRemaining(beyond::add);
                 discard(beyond);
@@ -295,9 +308,9 @@ public final class LogLoader {
     }
 
     private int recoverOrEmpty(LogSegment segment) throws IOException {
-        Integer bytes = truncatedBytes.get(segment.baseOffset());
-        if (bytes != null) {
-            return bytes;
+        SegmentRecovery.Result earlier = recovered.get(segment.baseOffset());
+        if (earlier != null) {
+            return earlier.truncatedBytes();
         }
         try {
             return recover(segment);
@@ -317,7 +330,7 @@ public final class LogLoader {
         if (segments.isEmpty()) {
             return OptionalLong.empty();
         }
-        long end = segments.activeSegment().readNextOffset();
+        long end = nextOffset(segments.activeSegment());
         if (end >= origin.logStartOffset()) {
             return OptionalLong.of(end);
         }
@@ -330,6 +343,15 @@ public final class LogLoader {
         epochs.clearAndFlush();
         newProducers().truncateFullyAndStartAt(origin.logStartOffset());
         return OptionalLong.empty();
+    }
+
+    /** The offset after the segment's last batch. Reading it maps the offset index, so that is the last resort. */
+    private long nextOffset(LogSegment segment) throws IOException {
+        if (segment.size() == 0) {
+            return segment.baseOffset();
+        }
+        SegmentRecovery.Result result = recovered.get(segment.baseOffset());
+        return result == null ? segment.readNextOffset() : result.nextOffset();
     }
 
     private void discard(List<LogSegment> toDelete) throws IOException {

@@ -4,6 +4,7 @@ import io.regent.broker.log.batch.AppendFailure;
 import io.regent.broker.log.batch.BatchChecks;
 import io.regent.broker.log.batch.CheckedRecords;
 import io.regent.broker.log.batch.UsualBatch;
+import io.regent.common.Blocking;
 import java.io.File;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,7 @@ public final class PartitionLog {
     private volatile PartitionMetadataFile metadataFile;
 
     private volatile Optional<Uuid> topicId;
+    private volatile boolean topicIdUnwritten;
     private volatile Runnable trimListener = () -> {};
 
     PartitionLog(
@@ -59,7 +61,7 @@ public final class PartitionLog {
             LogEpochs epochs,
             ProducerStateManager producers,
             long logStartOffset,
-            Optional<Uuid> wantedTopicId) {
+            Optional<Uuid> storedTopicId) {
         this.store = store;
         this.epochs = epochs;
         this.logProducers = new LogProducers(lock, producers);
@@ -71,8 +73,7 @@ public final class PartitionLog {
         this.appender = new LogAppender(store, epochs, producers, watermarks, maintenance);
         this.timestampSearch = new TimestampSearch(store, epochs, watermarks);
         this.metadataFile = metadataFile();
-        this.topicId = metadataFile.exists() ? Optional.of(metadataFile.read().topicId()) : Optional.empty();
-        wantedTopicId.ifPresent(this::assignTopicId);
+        this.topicId = storedTopicId;
     }
 
     private PartitionMetadataFile metadataFile() {
@@ -113,7 +114,8 @@ public final class PartitionLog {
     }
 
     /**
-     * Records the topic's id in partition.metadata, which is on disk before the first record is.
+     * Records the topic's id in partition.metadata, which is on disk before the first record is. For a log that has
+     * never had a record it is written in the background, so that creating many logs does not wait for two fsyncs each.
      *
      * @throws InconsistentTopicIdException when the log belongs to another topic of the same name
      */
@@ -125,9 +127,35 @@ public final class PartitionLog {
             }
             if (topicId.isEmpty()) {
                 metadataFile.record(id);
-                metadataFile.maybeFlush();
+                topicIdUnwritten = true;
+                if (logEndOffset() == 0) {
+                    store.environment().later("write-topic-id", this::writeTopicIdIfOpen, 0);
+                } else {
+                    writeTopicId();
+                }
                 topicId = Optional.of(id);
             }
+        }
+    }
+
+    private void writeTopicIdIfOpen() {
+        if (store.isReadable()) {
+            writeTopicId();
+        }
+    }
+
+    /**
+     * Returns when the topic id is on disk. This must precede whatever moves the log end, or closes, renames or deletes
+     * the log. It needs only the file's own lock, so a background write delays no change of the leader.
+     */
+    private void writeTopicId() {
+        if (topicIdUnwritten) {
+            Blocking.begins();
+            store.onDisk("writing the topic id", () -> {
+                store.requireOpen();
+                metadataFile.maybeFlush();
+            });
+            topicIdUnwritten = false;
         }
     }
 
@@ -180,6 +208,7 @@ public final class PartitionLog {
 
     private LogAppendInfo append(LogEnvironment.DiskWork<LogAppendInfo> work) {
         synchronized (lock) {
+            writeTopicId();
             LogAppendInfo info = store.onDisk("appending", work);
             if (store.isFlushDue()) {
                 // Flush under the lock, which holds back the high watermark, so that consumers see these records only
@@ -376,12 +405,14 @@ public final class PartitionLog {
      * {@code logStartOffset}.
      */
     public void truncateFullyAndStartAt(long offset, OptionalLong logStartOffset) {
+        writeTopicId();
         store.onDisk("emptying", () -> maintenance.truncateFullyAndStartAt(offset, logStartOffset));
         trimListener.run();
     }
 
     /** Takes a producer snapshot and closes the files. Records that were not flushed stay in the page cache. */
     public void close() {
+        writeTopicId();
         store.onDisk("closing", maintenance::close);
     }
 
@@ -414,6 +445,7 @@ public final class PartitionLog {
      * failure.
      */
     private void rename(LogEnvironment.DiskTask task) {
+        writeTopicId();
         store.environment().onDisk(logDir(), () -> "renaming " + dir(), task);
     }
 
@@ -424,6 +456,7 @@ public final class PartitionLog {
 
     /** Removes all files now. */
     public void delete() {
+        writeTopicIdIfOpen();
         store.onDisk("deleting", maintenance::delete);
     }
 

@@ -49,6 +49,14 @@ public final class SegmentFiles {
      */
     record Replaced(List<LogSegment> removed, List<LogSegment> added) {}
 
+    static File[] list(File dir) throws IOException {
+        File[] found = dir.listFiles(File::isFile);
+        if (found == null) {
+            throw new IOException("Cannot list " + dir);
+        }
+        return found;
+    }
+
     static boolean isIndexFile(File file) {
         String name = file.getName();
         return name.endsWith(LogFileUtils.INDEX_FILE_SUFFIX)

@@ -3,6 +3,7 @@ package io.regent.broker.log;
 import io.regent.broker.log.batch.IndexRoom;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.LazyIndex;
@@ -14,45 +15,96 @@ import org.apache.kafka.storage.internals.log.TransactionIndex;
 /**
  * Opens segments that cannot be rolled when an index is full: those found on disk, and those that the cleaner writes.
  * Their records may have been written under another segment.index.bytes or index.interval.bytes, so their indexes may
- * be larger than configured. Stateless.
+ * be larger than configured. It also creates the first segment of a log. It maps no index. Stateless.
  */
 final class SegmentOpener {
+    private static final int OFFSET_DIGITS = 20;
+
     private SegmentOpener() {}
 
+    /** The files of a segment. Kafka's methods would build a NumberFormat for each name. */
+    private record Names(File log, File offsetIndex, File timeIndex, File transactionIndex) {
+        static Names of(File dir, long baseOffset, String suffix) {
+            String digits = Long.toString(baseOffset);
+            String prefix = "0".repeat(OFFSET_DIGITS - digits.length()) + digits;
+            return new Names(
+                    new File(dir, prefix + LogFileUtils.LOG_FILE_SUFFIX + suffix),
+                    new File(dir, prefix + LogFileUtils.INDEX_FILE_SUFFIX + suffix),
+                    new File(dir, prefix + LogFileUtils.TIME_INDEX_FILE_SUFFIX + suffix),
+                    new File(dir, prefix + LogFileUtils.TXN_INDEX_FILE_SUFFIX + suffix));
+        }
+    }
+
     static LogSegment existing(File dir, long baseOffset, LogConfig config, Time time) throws IOException {
-        FileRecords records = FileRecords.open(LogFileUtils.logFile(dir, baseOffset), true, 0, false);
-        long present = Math.max(
-                LogFileUtils.offsetIndexFile(dir, baseOffset).length(),
-                LogFileUtils.timeIndexFile(dir, baseOffset).length());
+        Names names = Names.of(dir, baseOffset, "");
+        FileRecords records = FileRecords.open(names.log(), true, 0, false);
+        long present = Math.max(names.offsetIndex().length(), names.timeIndex().length());
         long indexBytes = Math.max(present, IndexRoom.bytesFor(records.sizeInBytes(), config.indexInterval));
-        return open(records, baseOffset, "", config, indexBytes, time);
+        TransactionIndex transactions = new TransactionIndex(baseOffset, names.transactionIndex());
+        return open(
+                records, baseOffset, names.offsetIndex(), names.timeIndex(), transactions, config, indexBytes, time);
+    }
+
+    /**
+     * Returns a segment with the same open files that knows nothing of the offset index and the time index yet, so that
+     * these files can be rewritten. The given segment must be neither used nor closed afterwards.
+     */
+    static LogSegment withUnmappedIndexes(LogSegment segment, LogConfig config, Time time) {
+        return open(
+                segment.log(),
+                segment.baseOffset(),
+                segment.offsetIndexFile(),
+                segment.timeIndexFile(),
+                segment.txnIndex(),
+                config,
+                IndexRoom.bytesFor(segment.size(), config.indexInterval),
+                time);
+    }
+
+    /** Creates the first segment of a log. Its indexes are empty files until {@link SegmentStore#activeForAppend}. */
+    static LogSegment first(File dir, long baseOffset, LogConfig config, Time time) throws IOException {
+        Names names = Names.of(dir, baseOffset, "");
+        FileRecords records = FileRecords.open(names.log(), false, config.initFileSize(), config.preallocate);
+        Files.write(names.offsetIndex().toPath(), new byte[0]);
+        Files.write(names.timeIndex().toPath(), new byte[0]);
+        TransactionIndex transactions = new TransactionIndex(baseOffset, names.transactionIndex());
+        return open(records, baseOffset, names.offsetIndex(), names.timeIndex(), transactions, config, 0, time);
     }
 
     /** @param sourceBytes the size of the segments whose batches will be copied into the new segment */
     static LogSegment empty(File dir, long baseOffset, String suffix, LogConfig config, long sourceBytes)
             throws IOException {
-        FileRecords records = FileRecords.open(
-                LogFileUtils.logFile(dir, baseOffset, suffix), false, config.initFileSize(), config.preallocate);
+        Names names = Names.of(dir, baseOffset, suffix);
+        FileRecords records = FileRecords.open(names.log(), false, config.initFileSize(), config.preallocate);
         // Batches may grow a little when they are compressed again or get a delete horizon.
+        long indexBytes = IndexRoom.bytesFor(2 * sourceBytes, config.indexInterval);
+        TransactionIndex transactions = new TransactionIndex(baseOffset, names.transactionIndex());
         return open(
                 records,
                 baseOffset,
-                suffix,
+                names.offsetIndex(),
+                names.timeIndex(),
+                transactions,
                 config,
-                IndexRoom.bytesFor(2 * sourceBytes, config.indexInterval),
+                indexBytes,
                 Time.SYSTEM);
     }
 
     private static LogSegment open(
-            FileRecords records, long baseOffset, String suffix, LogConfig config, long indexBytes, Time time)
-            throws IOException {
-        File dir = records.file().getParentFile();
+            FileRecords records,
+            long baseOffset,
+            File offsetIndex,
+            File timeIndex,
+            TransactionIndex transactions,
+            LogConfig config,
+            long indexBytes,
+            Time time) {
         int maxIndexBytes = Math.clamp(indexBytes, config.maxIndexSize, Integer.MAX_VALUE);
         return new LogSegment(
                 records,
-                LazyIndex.forOffset(LogFileUtils.offsetIndexFile(dir, baseOffset, suffix), baseOffset, maxIndexBytes),
-                LazyIndex.forTime(LogFileUtils.timeIndexFile(dir, baseOffset, suffix), baseOffset, maxIndexBytes),
-                new TransactionIndex(baseOffset, LogFileUtils.transactionIndexFile(dir, baseOffset, suffix)),
+                LazyIndex.forOffset(offsetIndex, baseOffset, maxIndexBytes),
+                LazyIndex.forTime(timeIndex, baseOffset, maxIndexBytes),
+                transactions,
                 baseOffset,
                 config.indexInterval,
                 config.randomSegmentJitter(),

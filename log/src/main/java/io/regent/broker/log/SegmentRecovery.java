@@ -1,14 +1,12 @@
 package io.regent.broker.log;
 
-import io.regent.broker.log.batch.IndexRoom;
-import java.io.File;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.InvalidOffsetException;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.MutableRecordBatch;
 import org.apache.kafka.common.record.RecordBatch;
@@ -24,11 +22,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks every batch of a segment, rebuilds its indexes, and truncates it at the first invalid batch. The result is
- * that of {@link LogSegment#recover}, which needs two system calls for each batch; this class reads large chunks. Used
- * once, by the thread that loads the log. It flushes nothing.
+ * that of {@link LogSegment#recover}, which needs two system calls for each batch; this class reads large chunks, and
+ * maps no index. Used once, by the thread that loads the log. It flushes nothing.
  */
 final class SegmentRecovery {
     private static final int CHUNK_BYTES = 256 * 1024;
+    private static final long NO_OFFSET = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentRecovery.class);
 
@@ -41,11 +40,21 @@ final class SegmentRecovery {
     private int position;
 
     private int indexedPosition;
+    private long indexedOffset = NO_OFFSET;
+    private long indexedTimestamp = RecordBatch.NO_TIMESTAMP;
+    private long offsetOfIndexedTimestamp = NO_OFFSET;
+    private long nextOffset;
     private int latestEpoch;
     private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
     private long offsetOfMaxTimestamp;
 
-    /** @param producers the state at the segment's base offset, which advances with the batches */
+    /** @param nextOffset the offset after the last valid batch */
+    record Result(int truncatedBytes, long nextOffset) {}
+
+    /**
+     * @param segment its indexes must not be mapped, see {@link SegmentOpener#withUnmappedIndexes}
+     * @param producers the state at the segment's base offset, which advances with the batches
+     */
     SegmentRecovery(LogSegment segment, int indexInterval, ProducerStateManager producers, LogEpochs epochs) {
         this.segment = segment;
         this.indexInterval = indexInterval;
@@ -53,52 +62,33 @@ final class SegmentRecovery {
         this.epochs = epochs;
         this.latestEpoch = epochs.latestEpoch().orElse(RecordBatch.NO_PARTITION_LEADER_EPOCH);
         this.offsetOfMaxTimestamp = segment.baseOffset();
+        this.nextOffset = segment.baseOffset();
     }
 
     /**
-     * Recovers the segment. Its indexes keep their free space, as an active segment needs it.
+     * Recovers the segment. Its indexes have no free space afterwards.
      *
-     * @return the number of truncated bytes
+     * @throws InvalidOffsetException when the offsets of the indexed batches do not ascend
      */
-    int run() throws IOException {
-        dropFreeSpace(segment.offsetIndexFile());
-        dropFreeSpace(segment.timeIndexFile());
-        segment.offsetIndex().reset();
-        segment.timeIndex().reset();
+    Result run() throws IOException {
         segment.txnIndex().reset();
-        try {
-            replayFile();
-        } catch (CorruptRecordException | InvalidRecordException e) {
-            LOG.warn(
-                    "Found an invalid batch at position {} of {}: {}",
-                    position,
-                    segment.log().file(),
-                    e.getMessage());
-        }
-        segment.timeIndex().maybeAppend(maxTimestamp, offsetOfMaxTimestamp, true);
-        int truncatedBytes = segment.log().truncateTo(position);
-        if (truncatedBytes > 0) {
-            // This removes nothing more, but makes the segment forget a largest timestamp that it may have cached.
-            segment.truncateTo(Long.MAX_VALUE);
-        }
-        return truncatedBytes;
-    }
-
-    /**
-     * Shortens an index file before it is mapped. A crash leaves it at segment.index.bytes, nearly all of it a hole.
-     * Opening it reads its last entry, and the kernel's read-ahead would then fill more memory with zeros than a small
-     * log has records.
-     */
-    private void dropFreeSpace(File index) throws IOException {
-        long neededBytes = IndexRoom.bytesFor(segment.size(), indexInterval);
-        if (index.length() > neededBytes) {
-            try (RandomAccessFile file = new RandomAccessFile(index, "rw")) {
-                file.setLength(neededBytes);
+        try (IndexWriter offsets = new IndexWriter(segment.offsetIndexFile());
+                IndexWriter times = new IndexWriter(segment.timeIndexFile())) {
+            try {
+                replayFile(offsets, times);
+            } catch (CorruptRecordException | InvalidRecordException e) {
+                LOG.warn(
+                        "Found an invalid batch at position {} of {}: {}",
+                        position,
+                        segment.log().file(),
+                        e.getMessage());
             }
+            indexMaxTimestamp(times);
         }
+        return new Result(segment.log().truncateTo(position), nextOffset);
     }
 
-    private void replayFile() throws IOException {
+    private void replayFile(IndexWriter offsets, IndexWriter times) throws IOException {
         SegmentChunks chunks = new SegmentChunks(Math.min(segment.size(), CHUNK_BYTES), bytes -> {});
         while (position < segment.size()) {
             int start = position;
@@ -106,7 +96,10 @@ final class SegmentRecovery {
             ByteBuffer bytes = chunk.buffer();
             Iterator<MutableRecordBatch> batches = chunk.batchIterator();
             while (hasWholeBatch(bytes, position - start)) {
-                replay(batches.next());
+                RecordBatch batch = batches.next();
+                batch.ensureValid();
+                index(batch, offsets, times);
+                replay(batch);
             }
             if (position == start) {
                 return;
@@ -121,9 +114,8 @@ final class SegmentRecovery {
     }
 
     private void replay(RecordBatch batch) throws IOException {
-        batch.ensureValid();
-        index(batch);
         position += batch.sizeInBytes();
+        nextOffset = batch.nextOffset();
         if (batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
             return;
         }
@@ -137,9 +129,9 @@ final class SegmentRecovery {
         producers.updateMapEndOffset(batch.nextOffset());
     }
 
-    private void index(RecordBatch batch) throws IOException {
+    private void index(RecordBatch batch, IndexWriter offsets, IndexWriter times) throws IOException {
         long offset = batch.lastOffset();
-        if (!segment.offsetIndex().canAppendOffset(offset)) {
+        if (offset < segment.baseOffset() || offset - segment.baseOffset() > Integer.MAX_VALUE) {
             throw new LogSegmentOffsetOverflowException(segment, offset);
         }
         if (batch.maxTimestamp() > maxTimestamp) {
@@ -147,10 +139,34 @@ final class SegmentRecovery {
             offsetOfMaxTimestamp = offset;
         }
         if (position - indexedPosition > indexInterval) {
+            if (offset <= indexedOffset) {
+                throw outOfOrder(offset, indexedOffset);
+            }
+            offsets.appendPosition(relative(offset), position);
             indexedPosition = position;
-            segment.offsetIndex().append(offset, position);
-            segment.timeIndex().maybeAppend(maxTimestamp, offsetOfMaxTimestamp);
+            indexedOffset = offset;
+            indexMaxTimestamp(times);
         }
+    }
+
+    private void indexMaxTimestamp(IndexWriter times) throws IOException {
+        if (offsetOfMaxTimestamp < offsetOfIndexedTimestamp) {
+            throw outOfOrder(offsetOfMaxTimestamp, offsetOfIndexedTimestamp);
+        }
+        if (maxTimestamp > indexedTimestamp) {
+            times.appendTimestamp(maxTimestamp, relative(offsetOfMaxTimestamp));
+            indexedTimestamp = maxTimestamp;
+            offsetOfIndexedTimestamp = offsetOfMaxTimestamp;
+        }
+    }
+
+    private int relative(long offset) {
+        return Math.toIntExact(offset - segment.baseOffset());
+    }
+
+    private InvalidOffsetException outOfOrder(long offset, long earlier) {
+        return new InvalidOffsetException("Offset " + offset + " follows offset " + earlier + " in "
+                + segment.log().file());
     }
 
     private void updateProducer(RecordBatch batch) throws IOException {

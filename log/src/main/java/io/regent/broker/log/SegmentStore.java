@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.common.Blocking;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.log.AbstractIndex;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
@@ -52,6 +54,9 @@ public final class SegmentStore {
     private volatile SegmentTail tail;
     private volatile TruncationPoints truncationPoints = TruncationPoints.NONE;
     private volatile RecentAppends recent = RecentAppends.NONE;
+
+    /** Guarded by the partition log's lock. */
+    private boolean indexesHaveRoom;
 
     SegmentStore(File dir, LogConfig config, LogSegments segments, LogEnvironment environment, LoadedLog loaded) {
         this.topicPartition = LogDirNames.parse(dir);
@@ -98,6 +103,29 @@ public final class SegmentStore {
 
     public LogSegment active() {
         return segments.activeSegment();
+    }
+
+    /**
+     * The active segment, with free space in its indexes. A log is opened with indexes that have none, because mapping
+     * and resizing them would take longer than the rest of opening a small log.
+     */
+    LogSegment activeForAppend() throws IOException {
+        LogSegment active = active();
+        if (!indexesHaveRoom) {
+            Blocking.begins();
+            makeRoom(active.offsetIndex());
+            makeRoom(active.timeIndex());
+            indexesHaveRoom = true;
+        }
+        return active;
+    }
+
+    /**
+     * segment.index.bytes may have changed since the index was written or opened. The index must neither shrink below its
+     * contents nor outgrow the limit that it was opened with, because a truncation resizes it to that limit.
+     */
+    private void makeRoom(AbstractIndex index) throws IOException {
+        index.resize(Math.max(Math.min(config.maxIndexSize, index.maxIndexSize()), index.sizeInBytes()));
     }
 
     File dir() {

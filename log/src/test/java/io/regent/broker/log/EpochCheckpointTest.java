@@ -108,7 +108,8 @@ class EpochCheckpointTest {
 
     @Test
     void aRaisedLogStartWaitsForItsTurn() throws IOException {
-        LogEpochs epochs = LogEpochs.open(fixture.dir, fixture.environment, true);
+        LogEpochs epochs = LogEpochs.open(
+                fixture.dir, MetadataFiles.readEpochs(fixture.dir).orElseThrow(), fixture.environment, true);
         epochs.assign(EPOCH, 0);
         epochs.flushPending();
         fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);

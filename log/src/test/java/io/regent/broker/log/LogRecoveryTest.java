@@ -248,6 +248,52 @@ class LogRecoveryTest {
     }
 
     @Test
+    void recoveredIndexesGetFreeSpaceAtTheFirstAppendWithoutARoll() {
+        append(log, "1");
+        kill();
+        reopen(KILLED);
+        File index = LogFileUtils.offsetIndexFile(fixture.dir, 0);
+        assertThat(index).isEmpty();
+
+        append(log, "2");
+
+        assertThat(index).hasSize(config.maxIndexSize);
+        assertThat(log.store().segments().numberOfSegments()).isOne();
+        assertThat(values(log, 0)).containsExactly("1", "2");
+    }
+
+    @Test
+    void aLogCanBeTruncatedAfterItsIndexLimitWasRaisedBeforeTheFirstAppend() {
+        kill();
+        log = fixture.open(config("segment.index.bytes", "48", "index.interval.bytes", "1"), KILLED);
+        log.updateConfig(config("index.interval.bytes", "1"));
+        for (int i = 0; i < 20; i++) {
+            append(log, "v");
+        }
+
+        log.truncateTo(19);
+
+        assertThat(values(log, 0)).hasSize(19);
+    }
+
+    @Test
+    void aSegmentWhoseOffsetsGoBackIsEmptied() throws IOException {
+        kill();
+        for (long offset : new long[] {0, 5, 3}) {
+            MemoryRecords records = MemoryRecords.withRecords(offset, Compression.NONE, EPOCH, record("k", "v"));
+            byte[] bytes = new byte[records.sizeInBytes()];
+            records.buffer().get(bytes);
+            appendBytes(logFile(0), bytes);
+        }
+
+        log = fixture.open(config("index.interval.bytes", "1"), KILLED);
+
+        assertThat(log.logEndOffset()).isZero();
+        append(log, "1");
+        assertThat(values(log, 0)).containsExactly("1");
+    }
+
+    @Test
     void recoveryDoesNotReviveAnExpiredProducer() {
         append(log, idempotent(7, 0, 0, record("a", "1")));
         kill();

@@ -394,6 +394,7 @@ class PartitionLogTest {
         Uuid id = Uuid.randomUuid();
         log.assignTopicId(id);
         log.assignTopicId(id);
+        fixture.scheduler.advance(0);
 
         assertThat(logDir.resolve("orders-0/partition.metadata")).hasContent("version: 0\ntopic_id: " + id);
         assertThatThrownBy(() -> log.assignTopicId(Uuid.randomUuid()))

@@ -77,7 +77,7 @@ class SegmentRecoveryTest {
 
     private static void recoverWithKafka(LogFixture fixture) throws IOException {
         ProducerStates producers = new ProducerStates(LogDirNames.parse(fixture.dir), fixture.dir, fixture.environment);
-        LogEpochs epochs = LogEpochs.open(fixture.dir, fixture.environment, false);
+        LogEpochs epochs = LogEpochs.open(fixture.dir, List.of(), fixture.environment, false);
         try (LogSegment segment = SegmentOpener.existing(fixture.dir, 0, config(), fixture.time)) {
             segment.recover(producers, Optional.of(epochs));
         }

@@ -1,0 +1,45 @@
+package io.regent.broker.log;
+
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Replaces the content of an index file that is not mapped. For a small segment, mapping and resizing its indexes would
+ * cost more than checking its records. Used by one thread. It flushes nothing to the disk.
+ */
+final class IndexWriter implements Closeable {
+    private final FileChannel channel;
+    private final DataOutputStream entries;
+
+    IndexWriter(File file) throws IOException {
+        // The file is overwritten and not emptied first, because ext4 starts to write an emptied file when it is
+        // closed.
+        this.channel = FileChannel.open(file.toPath(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        this.entries = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
+    }
+
+    void appendPosition(int relativeOffset, int position) throws IOException {
+        entries.writeInt(relativeOffset);
+        entries.writeInt(position);
+    }
+
+    void appendTimestamp(long timestamp, int relativeOffset) throws IOException {
+        entries.writeLong(timestamp);
+        entries.writeInt(relativeOffset);
+    }
+
+    /** Ends the file after the last entry, because whoever maps an index takes all of the file for entries. */
+    @Override
+    public void close() throws IOException {
+        try (channel) {
+            entries.flush();
+            channel.truncate(channel.position());
+        }
+    }
+}

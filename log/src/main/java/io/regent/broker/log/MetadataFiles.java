@@ -1,0 +1,91 @@
+package io.regent.broker.log;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.common.CheckpointFile;
+import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
+import org.apache.kafka.storage.internals.checkpoint.PartitionMetadataFile;
+import org.apache.kafka.storage.internals.log.EpochEntry;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads a log's leader-epoch-checkpoint and partition.metadata, and removes a file that cannot be parsed. Kafka's
+ * classes would treat such a file as a disk failure, and take all other logs of the log directory offline. Both files
+ * can be restored. Stateless.
+ */
+final class MetadataFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataFiles.class);
+
+    private static final int EPOCHS_VERSION = 0;
+    private static final Pattern KEY_SEPARATOR = Pattern.compile(":\\s+");
+
+    private MetadataFiles() {}
+
+    @FunctionalInterface
+    private interface Parser<T> {
+        T parse(String text) throws IOException;
+    }
+
+    /** @return empty if the file was damaged, so that the leader epochs must be read from the records */
+    static Optional<List<EpochEntry>> readEpochs(File dir) throws IOException {
+        File file = LeaderEpochCheckpointFile.newFile(dir);
+        return file.exists() ? readOrDelete(file, text -> parseEpochs(file, text)) : Optional.of(List.of());
+    }
+
+    /** @return empty if the file is missing or was damaged, which is safe because the controller sends the id again */
+    static Optional<Uuid> readTopicId(File dir) throws IOException {
+        File file = PartitionMetadataFile.newFile(dir);
+        return file.exists() ? readOrDelete(file, MetadataFiles::parseTopicId) : Optional.empty();
+    }
+
+    private static <T> Optional<T> readOrDelete(File file, Parser<T> parser) throws IOException {
+        // An error in reading the file propagates to the caller.
+        ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file.toPath()));
+        try {
+            return Optional.of(parser.parse(
+                    StandardCharsets.UTF_8.newDecoder().decode(content).toString()));
+        } catch (IOException | RuntimeException e) {
+            LOG.error("Cannot parse {} ({} bytes). Deleting it; the broker rebuilds it", file, content.capacity(), e);
+            Files.delete(file.toPath());
+            return Optional.empty();
+        }
+    }
+
+    private static List<EpochEntry> parseEpochs(File file, String text) throws IOException {
+        BufferedReader lines = new BufferedReader(new StringReader(text), text.length() + 1);
+        return new CheckpointFile.CheckpointReadBuffer<>(
+                        file.getPath(), lines, EPOCHS_VERSION, LeaderEpochCheckpointFile.FORMATTER)
+                .read();
+    }
+
+    /** Like Kafka, this accepts later versions of the file, which may have more lines. */
+    private static Uuid parseTopicId(String text) throws IOException {
+        List<String> lines = text.lines().toList();
+        if (lines.size() < 2 || Integer.parseInt(valueOf(lines.get(0))) < 0) {
+            throw new IOException("Expected a version and a topic id");
+        }
+        Uuid id = Uuid.fromString(valueOf(lines.get(1)));
+        if (id.equals(Uuid.ZERO_UUID)) {
+            throw new IOException("The topic id is zero");
+        }
+        return id;
+    }
+
+    private static String valueOf(String line) throws IOException {
+        String[] keyAndValue = KEY_SEPARATOR.split(line, 0);
+        if (keyAndValue.length != 2) {
+            throw new IOException("Expected a key and a value in each line");
+        }
+        return keyAndValue[1];
+    }
+}

@@ -129,7 +129,11 @@ public final class PartitionLog {
                 metadataFile.record(id);
                 topicIdUnwritten = true;
                 if (logEndOffset() == 0) {
-                    store.environment().later("write-topic-id", this::writeTopicIdIfOpen, 0);
+                    LogEnvironment environment = store.environment();
+                    environment.later(
+                            "write-topic-id",
+                            () -> environment.pacedWrites().submit(this::writeTopicIdIfOpen, false),
+                            0);
                 } else {
                     writeTopicId();
                 }

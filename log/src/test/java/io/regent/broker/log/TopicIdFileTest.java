@@ -50,6 +50,18 @@ class TopicIdFileTest {
     }
 
     @Test
+    void theIdOfAnEmptyLogWaitsForOtherBackgroundWrites() {
+        fixture.environment.pacedWrites().submit(() -> {}, false);
+        log.assignTopicId(ID);
+
+        fixture.scheduler.advance(0);
+        assertThat(file()).doesNotExist();
+
+        fixture.scheduler.advance(PacedWrites.PAUSE_MS);
+        assertWritten();
+    }
+
+    @Test
     void theIdOfALogWithRecordsIsWrittenAtOnce() {
         append(log, "1");
 

@@ -2,6 +2,7 @@ package io.regent.lab.drill;
 
 import static io.regent.cli.common.CommandFailure.requireWithin;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Units;
 import io.regent.cli.node.EnsembleTimes;
@@ -14,6 +15,7 @@ import io.regent.lab.drill.fault.Victim;
 import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.Site;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -188,6 +190,10 @@ final class DrillOptions {
         requireWithin("--brokers", size, 1, MAX_BROKERS);
         requireWithin("--zookeepers", servers, 1, MAX_ZOOKEEPERS);
         checkLoad(size);
+        if (past != null && ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
+            // The brokers inherit this process's limit.
+            past.requireFiles(replicationFactor, size, system.getMaxFileDescriptorCount());
+        }
         plan.steps().forEach(step -> requireWithin("--victims", step.fault().victims(), 1, size));
         for (Step step : plan.steps()) {
             if (step.victim() instanceof Victim.Broker victim && (victim.id() < 1 || victim.id() > size)) {

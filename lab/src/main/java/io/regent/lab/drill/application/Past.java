@@ -1,5 +1,6 @@
 package io.regent.lab.drill.application;
 
+import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Units;
 import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
@@ -17,6 +18,9 @@ public record Past(int partitions, long bytes, long commits) {
     private static final Past SMALLEST = new Past(100, 0, 0);
     private static final int MAX_PARTITIONS = 1_000_000;
     private static final long MAX_COMMITS = 10_000_000_000L;
+
+    /** A broker's jars and connections, and the segments of the internal topics and of the drill's own. */
+    private static final int OTHER_FILES = 500;
 
     /** Reads a list such as {@code used,commits=1000}, in which later items override earlier ones. */
     public static final class Converter implements ITypeConverter<Past> {
@@ -50,6 +54,18 @@ public record Past(int partitions, long bytes, long commits) {
                     name + " must be between " + min + " and " + max + ", not '" + text + "'");
         }
         return number;
+    }
+
+    /**
+     * @param fileLimit how many files a broker may have open
+     * @throws CommandFailure if the brokers could not open a segment of each replica
+     */
+    public void requireFiles(int replicationFactor, int brokers, long fileLimit) {
+        long files = Math.ceilDiv((long) partitions * replicationFactor, brokers) + OTHER_FILES;
+        if (files > fileLimit) {
+            throw new CommandFailure("--past needs about " + files + " open files for each broker, but the limit is "
+                    + fileLimit + ": raise it with ulimit -n, or use more --brokers or fewer partitions");
+        }
     }
 
     public String description() {

@@ -17,6 +17,14 @@ class PastTest {
     }
 
     @Test
+    void moreReplicasThanABrokerCanOpenAreRefused() {
+        Past past = converter.convert("partitions=20000");
+
+        past.requireFiles(3, 4, 20_000);
+        assertThatThrownBy(() -> past.requireFiles(3, 3, 20_000)).hasMessageContaining("ulimit -n");
+    }
+
+    @Test
     void unknownItemsAndImpossibleNumbersAreRefused() {
         for (String text : List.of(
                 "", "old", "used,", "topics=1", "partitions=0", "partitions=4294967297", "commits=-1", "bytes=x")) {

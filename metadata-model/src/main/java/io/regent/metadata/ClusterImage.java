@@ -186,6 +186,14 @@ public final class ClusterImage {
         return knowledge.unreachable();
     }
 
+    /**
+     * The brokers that must not replace a leader that still serves. The controller has not reached them, or they have
+     * hung repeatedly.
+     */
+    public Set<Integer> avoided() {
+        return knowledge.avoided();
+    }
+
     public RollCall rollCall() {
         return knowledge.rollCall();
     }

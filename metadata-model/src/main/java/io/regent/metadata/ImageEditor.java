@@ -146,6 +146,12 @@ public final class ImageEditor {
         return this;
     }
 
+    /** Replaces the set of {@link ClusterImage#avoided} brokers. */
+    public ImageEditor setAvoided(Set<Integer> brokerIds) {
+        knowledge = knowledge.withAvoided(HashTreePSet.from(brokerIds));
+        return this;
+    }
+
     public ImageEditor setRollCall(RollCall latest) {
         knowledge = knowledge.withRollCall(latest);
         return this;

@@ -8,6 +8,7 @@ import org.pcollections.PSet;
  *
  * @param isStored see {@link ClusterImage#storesHistory}; false where {@code /regent} may not be created
  * @param unreachable see {@link ClusterImage#unreachable}
+ * @param avoided see {@link ClusterImage#avoided}
  */
 record ReplicaKnowledge(
         KnownBrokers knownBrokers,
@@ -15,28 +16,39 @@ record ReplicaKnowledge(
         LogComparisons comparisons,
         MinIsrOverrides minIsr,
         RollCall rollCall,
-        PSet<Integer> unreachable) {
+        PSet<Integer> unreachable,
+        PSet<Integer> avoided) {
 
     static final ReplicaKnowledge EMPTY = new ReplicaKnowledge(
-            KnownBrokers.NONE, false, LogComparisons.NONE, MinIsrOverrides.NONE, RollCall.NONE, HashTreePSet.empty());
+            KnownBrokers.NONE,
+            false,
+            LogComparisons.NONE,
+            MinIsrOverrides.NONE,
+            RollCall.NONE,
+            HashTreePSet.empty(),
+            HashTreePSet.empty());
 
     ReplicaKnowledge withKnownBrokers(KnownBrokers known, boolean stored) {
-        return new ReplicaKnowledge(known, stored, comparisons, minIsr, rollCall, unreachable);
+        return new ReplicaKnowledge(known, stored, comparisons, minIsr, rollCall, unreachable, avoided);
     }
 
     ReplicaKnowledge withComparisons(LogComparisons running) {
-        return new ReplicaKnowledge(knownBrokers, isStored, running, minIsr, rollCall, unreachable);
+        return new ReplicaKnowledge(knownBrokers, isStored, running, minIsr, rollCall, unreachable, avoided);
     }
 
     ReplicaKnowledge withMinIsr(MinIsrOverrides overrides) {
-        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, overrides, rollCall, unreachable);
+        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, overrides, rollCall, unreachable, avoided);
     }
 
     ReplicaKnowledge withRollCall(RollCall latest) {
-        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, minIsr, latest, unreachable);
+        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, minIsr, latest, unreachable, avoided);
     }
 
     ReplicaKnowledge withUnreachable(PSet<Integer> brokerIds) {
-        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, minIsr, rollCall, brokerIds);
+        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, minIsr, rollCall, brokerIds, avoided);
+    }
+
+    ReplicaKnowledge withAvoided(PSet<Integer> brokerIds) {
+        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, minIsr, rollCall, unreachable, brokerIds);
     }
 }

@@ -6,6 +6,7 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
+import io.regent.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -71,6 +72,21 @@ record BrokerChanges(ControllerSettings settings, Term term) {
         }
         new PartitionStateDecider(builder, settings, restarts).decideAllOf(changedBrokers);
         TopicDeletions.brokersGone(builder, now);
+        return builder.build();
+    }
+
+    /** Replaces the set of avoided brokers, and completes the reassignments that waited to move a leader to one. */
+    Decision avoided(ClusterImage now, Event.AvoidedBrokersObserved event) {
+        DecisionBuilder builder =
+                new DecisionBuilder(now.edit().setAvoided(event.brokerIds()).image(), term);
+        PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
+        for (TopicImage topic : now.topics()) {
+            if (topic.isReassigning() && !now.isBeingDeleted(topic.name())) {
+                for (int number = 0; number < topic.partitionCount(); number++) {
+                    decider.progress(new PartitionId(topic.name(), number));
+                }
+            }
+        }
         return builder.build();
     }
 

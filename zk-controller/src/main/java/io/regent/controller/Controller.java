@@ -84,6 +84,7 @@ public final class Controller {
         return switch (event) {
             case Event.ClusterLoaded elected -> takeover.begin(elected);
             case Event.BrokersObserved brokers -> brokerChanges.observed(now, brokers);
+            case Event.AvoidedBrokersObserved avoided -> brokerChanges.avoided(now, avoided);
             case Event.DeletionsObserved deletions -> topicDeletions.observed(now, deletions);
             case Event.ReassignmentsObserved observed -> reassignments.observed(now, observed);
             case Event.TopicsObserved observed -> topicChanges.observed(now, observed);

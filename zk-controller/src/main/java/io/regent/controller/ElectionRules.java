@@ -31,7 +31,7 @@ import java.util.OptionalInt;
 public final class ElectionRules {
 
     /** A silent broker may be alive and complete, so its silence must not leave new records with a single copy. */
-    private static final int MIN_MEMBERS_AFTER_SILENCE = 2;
+    public static final int MIN_MEMBERS_AFTER_SILENCE = 2;
 
     private final DecisionBuilder builder;
     private final ClusterImage image;

@@ -100,10 +100,17 @@ record Elections(ControllerSettings settings, Term term) {
                 ? Outcome.OK
                 : Outcome.refused(
                         ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
-                        "The preferred replica " + assignment.preferredLeader()
-                                + (now.marks().isInMaintenance(assignment.preferredLeader())
-                                        ? " is in maintenance."
-                                        : " is offline, shutting down or not in the ISR " + state.isr() + "."));
+                        "The preferred replica " + assignment.preferredLeader() + " "
+                                + obstacle(now, assignment.preferredLeader(), state));
+    }
+
+    private static String obstacle(ClusterImage now, int preferred, PartitionState state) {
+        if (now.marks().isInMaintenance(preferred)) {
+            return "is in maintenance.";
+        }
+        return now.avoided().contains(preferred)
+                ? "has no working connection to the controller, or has hung repeatedly."
+                : "is offline, shutting down or not in the ISR " + state.isr() + ".";
     }
 
     /** OK is also returned while a log comparison is still running; see {@link PendingElections}. */
@@ -151,7 +158,9 @@ record Elections(ControllerSettings settings, Term term) {
 
     /** Whether a member of the ISR may replace a leader that is still serving. */
     static IntPredicate mayTakeOver(ClusterImage now, PartitionId partition) {
-        return id -> now.isReplicaEligible(id, partition) && !now.marks().isInMaintenance(id);
+        return id -> now.isReplicaEligible(id, partition)
+                && !now.marks().isInMaintenance(id)
+                && !now.avoided().contains(id);
     }
 
     /**

@@ -143,7 +143,7 @@ final class PartitionStateDecider {
             return;
         }
         Reason reason = next.isReassigning() ? Reason.REASSIGNING : Reason.REASSIGNED;
-        LeaderElection.reassigned(leaderOrder(replicas), state, eligible(partition), reason)
+        LeaderElection.reassigned(leaderOrder(replicas), state, mayLead(partition), reason)
                 .ifPresent(result -> builder.elect(partition, result));
         decideLeaderAndIsr(partition);
     }
@@ -181,7 +181,7 @@ final class PartitionStateDecider {
         Replicas target = assignment.target();
         return state.hasLeader()
                 && state.isr().containsAll(target)
-                && target.stream().anyMatch(eligible(partition));
+                && target.stream().anyMatch(mayLead(partition));
     }
 
     /** Decides each partition of these brokers. */
@@ -211,8 +211,11 @@ final class PartitionStateDecider {
         }
     }
 
-    private IntPredicate eligible(PartitionId partition) {
-        return id -> image.isReplicaEligible(id, partition);
+    /** Whether a replica may lead after a reassignment. An avoided broker only keeps what it leads already. */
+    private IntPredicate mayLead(PartitionId partition) {
+        int leader = builder.state(partition).leader();
+        return id -> image.isReplicaEligible(id, partition)
+                && (id == leader || !image.avoided().contains(id));
     }
 
     private Replicas leaderOrder(Replicas replicas) {

@@ -318,6 +318,7 @@ final class Scenario {
                 new Event.BrokerConfigObserved(words.others(), GivenCluster.minIsrOverrides(words.others()));
             case "producer-ids" -> new Event.ProducerIdsObserved(GivenCluster.producerIds(words));
             case "features" -> new Event.FeaturesObserved(GivenCluster.features(words));
+            case "avoid" -> new Event.AvoidedBrokersObserved(ids(words, "brokers"));
             case "rebalance" -> new Event.RebalanceDue();
             case "stopped" ->
                 new Event.StopReplicaResponseReceived(

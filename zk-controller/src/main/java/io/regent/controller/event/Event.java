@@ -93,6 +93,13 @@ public sealed interface Event {
         }
     }
 
+    /** The brokers that are {@linkplain ClusterImage#avoided avoided} from now on. */
+    record AvoidedBrokersObserved(Set<Integer> brokerIds) implements Event {
+        public AvoidedBrokersObserved {
+            brokerIds = Set.copyOf(brokerIds);
+        }
+    }
+
     /**
      * All children of {@code /admin/delete_topics}, from one read. The store sends this event after every change,
      * including this term's own changes, because a finished deletion is forgotten only when its marker is seen to be

@@ -229,6 +229,14 @@ public final class BrokerChannels implements BrokerLink {
         return channel != null && channel.isReady();
     }
 
+    @Override
+    public Set<Integer> unreachedBrokers() {
+        return channels.values().stream()
+                .filter(channel -> !channel.isReady())
+                .map(BrokerChannel::brokerId)
+                .collect(Collectors.toSet());
+    }
+
     private Optional<Endpoint> endpoint(BrokerRegistration broker) {
         return connector.endpoint(broker).filter(connector::canSendRequests);
     }

@@ -57,6 +57,7 @@ final class ActiveTerm {
     private final Core core;
     private final LoopPorts ports;
     private final Peers peers;
+    private final AvoidedBrokers avoided;
     private final TermObserver observer;
     private final CommitQueue commits;
     private final ComparisonTimer comparisonTimer;
@@ -100,6 +101,7 @@ final class ActiveTerm {
             Core core,
             LoopPorts ports,
             Peers peers,
+            AvoidedBrokers avoided,
             CommitQueue.Delays delays,
             TermObserver observer,
             long recoveryTimeoutMs) {
@@ -108,6 +110,7 @@ final class ActiveTerm {
         this.core = core;
         this.ports = ports;
         this.peers = peers;
+        this.avoided = avoided;
         this.observer = observer;
         this.stateChangeLog = new StateChangeLog(term);
         this.pacer = new PlanPacer(term, ports, delays, this::add);
@@ -146,8 +149,14 @@ final class ActiveTerm {
             StoreEvent.Loaded stored,
             long producerIdFloor,
             Optional<ProtocolLevel> protocol) {
+        avoided.update();
         Event.ClusterLoaded first = stored.firstEvent(
-                loadedImage.edit().raiseProducerIdFloor(producerIdFloor).image(), protocol);
+                loadedImage
+                        .edit()
+                        .raiseProducerIdFloor(producerIdFloor)
+                        .setAvoided(avoided.current())
+                        .image(),
+                protocol);
         registrations.putAll(stored.image().brokers());
         loaded = true;
         // Set the brokers now, so that the connections are made while the first decision is taken and written.
@@ -240,7 +249,21 @@ final class ActiveTerm {
         observer.worked(ports.timers().nowNanos() - sinceNanos, !isDecided);
     }
 
+    /** Puts a change of the avoided brokers ahead of all waiting events but the first of the term. */
+    void observeAvoidedBrokers() {
+        boolean hasBegun =
+                loaded && (waiting.isEmpty() || !(waiting.getFirst().event() instanceof Event.ClusterLoaded));
+        if (hasBegun && avoided.update()) {
+            waiting.removeIf(older -> older.event() instanceof Event.AvoidedBrokersObserved);
+            waiting.addFirst(new Waiting(
+                    new Event.AvoidedBrokersObserved(avoided.current()),
+                    NO_REQUEST,
+                    ports.timers().nowMs()));
+        }
+    }
+
     private void decide() {
+        observeAvoidedBrokers();
         Waiting next = waiting.remove();
         if (next.request() != NO_REQUEST) {
             waitingRequests--;

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Run leads to
  *   Following   if the node lacks the controller role
  *   Abstaining  if the node is reported as silent
- *   Waiting     if it misses most brokers or is disqualified, to give others a head start
+ *   Waiting     if it misses most brokers, is cut off from one or is disqualified, to give others a head start
  *   Running     otherwise
  *
  * Waiting to
@@ -91,6 +91,7 @@ final class Candidate {
     private final CurrentPhase phase;
     private final Peers peers;
     private final SilentNodes silentNodes;
+    private final PartialCuts cuts;
     private final TermTimeline timeline;
     private final TermClock clock;
     private final PreferredTakeover takeover;
@@ -120,6 +121,7 @@ final class Candidate {
             CurrentPhase phase,
             Peers peers,
             SilentNodes silentNodes,
+            PartialCuts cuts,
             TermTimeline timeline,
             TermClock clock,
             BrokerReachability reachability,
@@ -129,6 +131,7 @@ final class Candidate {
         this.phase = phase;
         this.peers = peers;
         this.silentNodes = silentNodes;
+        this.cuts = cuts;
         this.timeline = timeline;
         this.clock = clock;
         this.takeover = new PreferredTakeover(settings);
@@ -147,8 +150,9 @@ final class Candidate {
             phase.enter(Phase.FOLLOWING);
             return;
         }
-        Optional<String> unfit =
-                reachability.missesMost() ? Optional.of(reachability.describe()) : fitness.disqualification();
+        Optional<String> unfit = reachability.missesMost()
+                ? Optional.of(reachability.describe())
+                : fitness.disqualification().or(cuts::reasonToYield);
         if (unfit.isPresent() && !silentNodes.isThisNodeSuspected()) {
             runAfterOthers(unfit.get());
         } else {
@@ -294,13 +298,15 @@ final class Candidate {
             return;
         }
         // Leaders could not send their requests to a controller that advertises a wrong address.
-        boolean unfit = fitness.hasErrors() || fitness.missesOwnBroker();
+        boolean unfit = fitness.hasErrors()
+                || fitness.missesOwnBroker()
+                || cuts.reasonToYield().isPresent();
         if (!reachability.reachesHalf() || !fitness.isKnown()) {
             checkReachabilityAgain();
             return;
         }
         if (unfit) {
-            // This check runs again after the next survey or registration.
+            // This check runs again after the next survey, registration or report.
             return;
         }
         long nowMs = ports.timers().nowMs();

@@ -9,6 +9,7 @@ import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.Standing;
 import io.regent.controller.port.StoreEvent;
+import io.regent.controller.port.UnreliablePeers;
 import io.regent.metadata.ClusterImage;
 import java.util.Optional;
 import java.util.Queue;
@@ -63,7 +64,8 @@ import org.slf4j.LoggerFactory;
  *   <li>The node resigns and runs again after a back-off if a commit fails or has an unknown outcome, if another client
  *       changes {@code /controller} or {@code /controller_epoch}, if a decision is invalid, or if an exception is
  *       thrown.
- *   <li>The node resigns and lets other nodes go first if it cannot reach or serve the brokers.
+ *   <li>The node resigns and lets other nodes go first if it cannot reach or serve the brokers, or if a broker cannot
+ *       reach it.
  *   <li>The node resigns and follows if the witnesses report it as silent.
  * </ul>
  *
@@ -118,6 +120,8 @@ public final class ControllerLoop {
     private final Deregistrations deregistrations;
     private final DeathReports deathReports;
     private final SilentNodes silentNodes;
+    private final PartialCuts cuts;
+    private final FlappingNodes flapping;
     private final StandingReporter standing;
     private final BrokerReachability reachability;
     private final NodeFitness fitness;
@@ -169,12 +173,14 @@ public final class ControllerLoop {
         DeathListener deaths = new DeathListener();
         this.deathReports = new DeathReports(ports, phase, peers, deaths);
         this.silentNodes = new SilentNodes(settings, ports, peers, deaths);
+        this.cuts = new PartialCuts(settings.nodeId(), peers, silentNodes);
+        this.flapping = new FlappingNodes(ports.timers(), phase::afterInAnyPhase);
         this.standing = new StandingReporter(settings.nodeId(), peers, silentNodes, () -> status.knownEpoch());
         BrokerSurveys surveys = new BrokerSurveys(ports.link(), phase, this::post);
         this.reachability = new BrokerReachability(settings.nodeId(), ports, peers, surveys);
         this.fitness = new NodeFitness(settings, ports.link(), phase, peers, reachability, surveys);
         this.candidate =
-                new Candidate(settings, ports, phase, peers, silentNodes, timeline, clock, reachability, fitness);
+                new Candidate(settings, ports, phase, peers, silentNodes, cuts, timeline, clock, reachability, fitness);
         metrics.observe(this::status, inbox::size);
     }
 
@@ -390,6 +396,7 @@ public final class ControllerLoop {
             case StoreEvent.EpochObserved observed -> epochObserved(observed.epoch());
             case StoreEvent.BrokersObserved observed -> {
                 peers.brokersObserved(observed);
+                flapping.retain(peers);
                 silentNodes.registrationsChanged();
                 standing.update();
                 liveBrokersMayHaveChanged();
@@ -404,6 +411,9 @@ public final class ControllerLoop {
             case StoreEvent.SilenceObserved observed -> {
                 silentNodes.observed(observed.reports());
                 standing.update();
+                cuts.reportsChanged();
+                resignIfCutLasts();
+                candidate.takeOverIfPreferred();
             }
             case StoreEvent.PreferredControllersObserved observed ->
                 candidate.preferredControllersObserved(observed.nodeIds());
@@ -423,6 +433,12 @@ public final class ControllerLoop {
             case StoreEvent.Committed late -> {}
             case StoreEvent.CommitFailed late -> {}
             case StoreEvent.CommitCollided late -> {}
+        }
+    }
+
+    private void resignIfCutLasts() {
+        if (phase.is(Phase.ACTIVE) && cuts.isReportedByBroker()) {
+            phase.after(PartialCuts.CONFIRM_MS, () -> cuts.reasonToResign().ifPresent(this::resignAndYield));
         }
     }
 
@@ -458,6 +474,7 @@ public final class ControllerLoop {
         @Override
         public void died(PeerWatch.Dead dead) {
             history.died(dead, ports.timers().nowMs());
+            flapping.suspected(dead);
             replace(dead);
             liveBrokersMayHaveChanged();
         }
@@ -493,8 +510,11 @@ public final class ControllerLoop {
 
         @Override
         public void revived(int brokerId, String reason) {
-            if (activeTerm != null && !peers.isSuspected(brokerId)) {
-                timeline.noLongerSuspected(activeTerm.term(), brokerId, reason);
+            if (!peers.isSuspected(brokerId)) {
+                flapping.revived(brokerId);
+                if (activeTerm != null) {
+                    timeline.noLongerSuspected(activeTerm.term(), brokerId, reason);
+                }
             }
             liveBrokersMayHaveChanged();
         }
@@ -538,6 +558,7 @@ public final class ControllerLoop {
                 cores.of(term),
                 ports,
                 peers,
+                new AvoidedBrokers(ports, peers, this::unreliablePeers),
                 phase::after,
                 clock,
                 settings.controller().recoveryTimeoutMs());
@@ -562,15 +583,16 @@ public final class ControllerLoop {
             scheduleRebalance(NodeSettings.FIRST_REBALANCE_MS);
         }
         phase.after(BrokerReachability.CHECK_MS, this::checkFitness);
+        resignIfCutLasts();
     }
 
     private void checkFitness() {
         Optional<String> reason =
                 reachability.shouldResign() ? Optional.of(reachability.describe()) : fitness.reasonToResign();
         if (reason.isPresent()) {
-            resign(reason.get());
-            candidate.runAfterOthers(reason.get());
+            resignAndYield(reason.get());
         } else {
+            activeTerm.observeAvoidedBrokers();
             phase.after(BrokerReachability.CHECK_MS, this::checkFitness);
         }
     }
@@ -606,6 +628,11 @@ public final class ControllerLoop {
         } else if (activeTerm != null && epoch != activeTerm.term().epoch()) {
             resignAndRunAgain("/controller_epoch changed to " + epoch);
         }
+    }
+
+    private void resignAndYield(String reason) {
+        resign(reason);
+        candidate.runAfterOthers(reason);
     }
 
     private void resignAndRunAgain(String reason) {
@@ -652,6 +679,11 @@ public final class ControllerLoop {
                 activeTerm == null ? 0 : activeTerm.waitingEvents(),
                 fitness.findings(),
                 peers.suspected(),
-                fitness.withUncappedMinIsr());
+                fitness.withUncappedMinIsr(),
+                unreliablePeers());
+    }
+
+    private UnreliablePeers unreliablePeers() {
+        return new UnreliablePeers(cuts.cutOff(), flapping.waiting());
     }
 }

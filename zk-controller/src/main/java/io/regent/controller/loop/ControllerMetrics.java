@@ -181,6 +181,7 @@ public final class ControllerMetrics implements AutoCloseable {
             case ControllerRequests.UpdateFeatures request -> 17;
             case ControllerRequests.FinishDisabling request -> 17;
             // Kafka has no state for these.
+            case Event.AvoidedBrokersObserved avoided -> 0;
             case Event.ProtocolObserved observed -> 0;
             case Event.ProducerIdsObserved ids -> 0;
             case Event.LogEndsReceived responded -> 0;

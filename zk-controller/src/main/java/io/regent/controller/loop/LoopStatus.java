@@ -1,6 +1,7 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.fitness.Finding;
+import io.regent.controller.port.UnreliablePeers;
 import io.regent.metadata.ClusterImage;
 import java.util.List;
 import java.util.OptionalInt;
@@ -26,10 +27,11 @@ public record LoopStatus(
         int waitingEvents,
         List<Finding> findings,
         Set<Integer> suspected,
-        Set<Integer> withUncappedMinIsr) {
+        Set<Integer> withUncappedMinIsr,
+        UnreliablePeers unreliablePeers) {
 
-    static final LoopStatus AT_START =
-            new LoopStatus(false, OptionalInt.empty(), 0, ClusterImage.EMPTY, 0, List.of(), Set.of(), Set.of());
+    static final LoopStatus AT_START = new LoopStatus(
+            false, OptionalInt.empty(), 0, ClusterImage.EMPTY, 0, List.of(), Set.of(), Set.of(), UnreliablePeers.NONE);
 
     /** Keeps the higher epoch, since an old observation may arrive late. */
     LoopStatus withEpoch(int epoch) {
@@ -41,6 +43,7 @@ public record LoopStatus(
                 waitingEvents,
                 findings,
                 suspected,
-                withUncappedMinIsr);
+                withUncappedMinIsr,
+                unreliablePeers);
     }
 }

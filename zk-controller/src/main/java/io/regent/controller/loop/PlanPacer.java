@@ -78,7 +78,9 @@ final class PlanPacer {
         isStepPending &= !(event instanceof Event.PlanStepDue || event instanceof Event.ThrottlesLeftOver);
         if (!image.marks().maintenance().isEmpty()
                 && !isHandoverPending
-                && (decision.beginsTerm() || !decision.delta().isEmpty())) {
+                && (decision.beginsTerm()
+                        || !decision.delta().isEmpty()
+                        || event instanceof Event.AvoidedBrokersObserved)) {
             isHandoverPending = true;
             delays.after(HANDOVER_MS, () -> {
                 isHandoverPending = false;

@@ -98,6 +98,10 @@ final class SilentNodes {
         judgeOthers();
     }
 
+    SilenceReports reports() {
+        return reports;
+    }
+
     boolean isThisNodeSuspected() {
         return !witnessesAgainstThis.isEmpty();
     }

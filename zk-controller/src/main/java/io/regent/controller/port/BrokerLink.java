@@ -88,6 +88,11 @@ public interface BrokerLink extends AutoCloseable {
         return false;
     }
 
+    /** The live and suspected brokers to which this term has no connection that they have responded on. */
+    default Set<Integer> unreachedBrokers() {
+        return Set.of();
+    }
+
     /**
      * Sends each broker its part of the announcements, after any earlier announcements. A request is repeated until the
      * broker responds or is gone.

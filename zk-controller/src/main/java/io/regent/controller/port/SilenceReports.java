@@ -48,10 +48,21 @@ public record SilenceReports(Set<Integer> witnesses, Map<PeerWatch.Silent, Set<I
     }
 
     /** The witnesses that report this node, in order. */
-    private Set<Integer> reportersOf(int nodeId) {
+    public Set<Integer> reportersOf(int nodeId) {
         Set<Integer> all = new TreeSet<>(reportersOf(nodeId, true));
         all.addAll(reportersOf(nodeId, false));
         return all;
+    }
+
+    /** The nodes that report this node, or that it reports, in order. */
+    public Set<Integer> separatedFrom(int nodeId) {
+        Set<Integer> others = reportersOf(nodeId);
+        reporters.forEach((silent, witnesses) -> {
+            if (witnesses.contains(nodeId)) {
+                others.add(silent.brokerId());
+            }
+        });
+        return others;
     }
 
     private Set<Integer> reportersOf(int nodeId, boolean hangs) {

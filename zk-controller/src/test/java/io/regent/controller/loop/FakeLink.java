@@ -32,6 +32,8 @@ final class FakeLink implements BrokerLink {
     /** The connected brokers. */
     Set<Integer> connected = Set.of();
 
+    Set<Integer> unreached = Set.of();
+
     /** How surveys end. */
     Function<BrokerRegistration, CompletableFuture<BrokerSurvey>> surveyor = BrokerLink.super::survey;
 
@@ -65,6 +67,11 @@ final class FakeLink implements BrokerLink {
     @Override
     public boolean isConnected(int brokerId) {
         return connected.contains(brokerId);
+    }
+
+    @Override
+    public Set<Integer> unreachedBrokers() {
+        return unreached;
     }
 
     @Override

@@ -526,6 +526,7 @@ public final class BrokerAssembly {
                         isrChanges,
                         registrar::epoch,
                         registrar::allowsWrites,
+                        controller::unreliablePeers,
                         storage.scheduler(),
                         sensors,
                         storage.traffic(),

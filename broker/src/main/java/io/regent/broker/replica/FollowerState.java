@@ -55,6 +55,11 @@ public record FollowerState(
         return Math.max(caughtUpMs, idle.untilMs());
     }
 
+    /** When it last asked for this partition, also by a request of a session that did not name it. */
+    long lastRequestMs() {
+        return Math.max(lastFetchMs, idle.untilMs());
+    }
+
     boolean isCaughtUp(long leaderEndOffset, long nowMs, long lagTimeMaxMs) {
         return leaderEndOffset == endOffsetValue() || nowMs - lastCaughtUpMs() <= lagTimeMaxMs;
     }

@@ -3,6 +3,7 @@ package io.regent.broker.replica;
 import io.regent.broker.replica.AlterPartitionChannel.Confirmed;
 import io.regent.broker.replica.AlterPartitionChannel.Member;
 import io.regent.broker.replica.AlterPartitionChannel.Proposal;
+import io.regent.controller.port.UnreliablePeers;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -72,41 +73,48 @@ final class IsrProposals {
                 && !leader.isRetired()
                 && !leader.isr().isInFlight()
                 && !leader.isr().isr().contains(follower)
-                && context.mayJoinIsr(follower)
+                && leader.isEligible(follower)
                 && IsrPolicy.isInSync(state, leader.view());
     }
 
     /** Proposes to remove the followers that lag too long. */
     void maybeShrink(LeaderState leader) {
-        if (!outOfSync(leader).isEmpty()) {
-            underWriteLock(() -> prepareShrink(leader)).ifPresent(this::send);
-        }
-    }
-
-    private Set<Integer> outOfSync(LeaderState leader) {
-        return leader.isRetired() || leader.isr().isInFlight()
-                ? Set.of()
-                : IsrPolicy.outOfSync(
+        maybeShrink(
+                leader,
+                "are lagging",
+                () -> IsrPolicy.outOfSync(
                         leader.isr().isr(),
                         context.brokerId(),
                         leader.followers(),
                         leader.view(),
-                        context.settings().lagTimeMaxMs());
+                        context.settings().lagTimeMaxMs()));
     }
 
-    private Optional<Sent> prepareShrink(LeaderState leader) {
-        Set<Integer> lagging = outOfSync(leader);
-        if (lagging.isEmpty() || !(leader.isr() instanceof IsrState.Committed committed)) {
+    /** Proposes to remove the followers that are cut off from this broker, and have not fetched since this time. */
+    void maybeRemoveCutOff(LeaderState leader, UnreliablePeers peers, long sinceMs) {
+        maybeShrink(leader, "are cut off from this broker", () -> leader.cutOffMembers(peers, sinceMs));
+    }
+
+    /** @param leaving finds the followers to remove; it is asked again under the lock */
+    private void maybeShrink(LeaderState leader, String reason, Supplier<Set<Integer>> leaving) {
+        if (!leader.isRetired() && !leader.isr().isInFlight() && !leaving.get().isEmpty()) {
+            underWriteLock(() -> prepareShrink(leader, leaving.get(), reason)).ifPresent(this::send);
+        }
+    }
+
+    private Optional<Sent> prepareShrink(LeaderState leader, Set<Integer> leaving, String reason) {
+        if (leaving.isEmpty() || leader.isRetired() || !(leader.isr() instanceof IsrState.Committed committed)) {
             return Optional.empty();
         }
         LOG.info(
-                "Shrinking the ISR {} of {}: followers {} are lagging (log end offset {}, high watermark {})",
+                "Shrinking the ISR {} of {}: followers {} {} (log end offset {}, high watermark {})",
                 committed.isr(),
                 partition,
-                lagging,
+                leaving,
+                reason,
                 leader.log().logEndOffset(),
                 leader.log().highWatermark());
-        return Optional.of(prepare(leader, committed.shrinkBy(lagging)));
+        return Optional.of(prepare(leader, committed.shrinkBy(leaving)));
     }
 
     private Sent prepare(LeaderState leader, IsrState.Pending change) {

@@ -1,8 +1,8 @@
 package io.regent.broker.replica;
 
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.replica.IsrPolicy.LeaderView;
+import io.regent.controller.port.UnreliablePeers;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -168,10 +168,32 @@ public final class LeaderState {
      * ends. Writes still wait for that follower and count it, since it may be fetching after all.
      */
     int aliveIsrSize() {
-        MetadataSnapshot now = context.metadata().current();
-        return (int) isr.isr().stream()
-                .filter(id -> id == context.brokerId() || now.isAlive(id))
-                .count();
+        return (int) isr.isr().stream().filter(this::isAlive).count();
+    }
+
+    private boolean isAlive(int brokerId) {
+        return brokerId == context.brokerId() || context.metadata().current().isAlive(brokerId);
+    }
+
+    /** Whether a follower may join the ISR once it is in sync. The controller refuses one that is shutting down. */
+    boolean isEligible(int follower) {
+        return isAlive(follower)
+                && !context.unreliablePeers().get().keepsOut(follower, isr.isr(), minIsr(), this::isAlive);
+    }
+
+    /** The members behind a network cut for which writes wait, if enough others have fetched since this time. */
+    Set<Integer> cutOffMembers(UnreliablePeers peers, long sinceMs) {
+        long endOffset = log.logEndOffset();
+        return peers.removable(
+                isr.isr(),
+                minIsr(),
+                id -> id == context.brokerId()
+                        || (follower(id).fetchedInEpoch() && follower(id).lastRequestMs() >= sinceMs),
+                id -> follower(id).endOffsetValue() < endOffset && follower(id).lastRequestMs() < sinceMs);
+    }
+
+    private FollowerState follower(int id) {
+        return followers.getOrDefault(id, FollowerState.UNKNOWN);
     }
 
     LeaderView view() {
@@ -223,7 +245,7 @@ public final class LeaderState {
             return false;
         }
         LogOffsetMetadata next = IsrPolicy.highWatermark(
-                isr, followers, view(), context.settings().lagTimeMaxMs(), context::mayJoinIsr);
+                isr, followers, view(), context.settings().lagTimeMaxMs(), this::isEligible);
         long present = log.highWatermark();
         // At an unchanged offset, the high watermark can move only to the start of a new segment. In other cases, skip
         // the log's lock.

@@ -3,6 +3,7 @@ package io.regent.broker.replica;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.broker.log.PartitionLog;
+import io.regent.controller.port.UnreliablePeers;
 import io.regent.metadata.LeaderConfirmation;
 import java.time.Duration;
 import java.util.List;
@@ -437,6 +438,11 @@ public final class Partition {
         isrChanges.repeatRefused();
         leader.ifPresent(isrChanges::maybeShrink);
         maybeIncrementHighWatermark();
+    }
+
+    /** Proposes to remove followers from the ISR that are cut off and have not fetched since this time, if this broker leads. */
+    public void maybeRemoveCutOffFollowers(UnreliablePeers peers, long sinceMs) {
+        leader.ifPresent(state -> isrChanges.maybeRemoveCutOff(state, peers, sinceMs));
     }
 
     /**

@@ -3,10 +3,12 @@ package io.regent.broker.replica;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.common.MonotonicTime;
+import io.regent.controller.port.UnreliablePeers;
 import io.regent.metadata.LeaderConfirmation;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * What all partitions of a broker share. Immutable; any thread may use it.
@@ -23,6 +25,7 @@ public record PartitionContext(
         AlterPartitionChannel isrChanges,
         LongSupplier brokerEpoch,
         BiPredicate<LeaderConfirmation, Set<Integer>> allowsWrites,
+        Supplier<UnreliablePeers> unreliablePeers,
         DelayedOperations operations,
         ReplicaMetrics metrics,
         TopicTraffic traffic,
@@ -30,10 +33,5 @@ public record PartitionContext(
 
     public int brokerId() {
         return settings.brokerId();
-    }
-
-    /** Only a live follower may join an ISR; the controller refuses one that is shutting down. */
-    boolean mayJoinIsr(int follower) {
-        return metadata.current().isAlive(follower);
     }
 }

@@ -23,6 +23,7 @@ import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.LoopStatus;
 import io.regent.controller.loop.NodeSettings;
 import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.UnreliablePeers;
 import io.regent.controller.transport.ConnectionSecurity;
 import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.HostResolver;
@@ -229,6 +230,11 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     /** Completes with the reason why this node must stop, when a KRaft controller has taken over the cluster. */
     public CompletableFuture<String> replacedByKRaft() {
         return node.replacedByKRaft().thenApply(ClusterConnection::ledByKRaft);
+    }
+
+    /** The nodes that are cut off from this one, or have hung repeatedly. */
+    public UnreliablePeers unreliablePeers() {
+        return node.status().unreliablePeers();
     }
 
     /** The controller epoch last seen in {@code /controller_epoch}. */

@@ -22,6 +22,7 @@ import io.regent.broker.replica.serving.OffsetQueries;
 import io.regent.broker.replica.serving.PreferredReadReplica;
 import io.regent.broker.replica.serving.RecordDeletion;
 import io.regent.common.MonotonicTime;
+import io.regent.controller.port.UnreliablePeers;
 import io.regent.metadata.LeaderConfirmation;
 import java.util.Optional;
 import java.util.Queue;
@@ -97,6 +98,7 @@ public final class ReplicaManager implements AutoCloseable {
             AlterPartitionChannel isrChanges,
             LongSupplier brokerEpoch,
             BiPredicate<LeaderConfirmation, Set<Integer>> allowsWrites,
+            Supplier<UnreliablePeers> unreliablePeers,
             Scheduler scheduler,
             Metrics sensors,
             TopicTraffic traffic,
@@ -111,6 +113,7 @@ public final class ReplicaManager implements AutoCloseable {
                 environment.isrChanges(),
                 environment.brokerEpoch(),
                 environment.allowsWrites(),
+                environment.unreliablePeers(),
                 new DelayedOperations(),
                 new ReplicaMetrics(environment.scheduler()),
                 environment.traffic(),
@@ -139,7 +142,7 @@ public final class ReplicaManager implements AutoCloseable {
         this.recordDeletion = new RecordDeletion(partitions, context.operations());
     }
 
-    /** Reads the high watermarks of the last run, and starts the periodic check for followers that lag. */
+    /** Reads the high watermarks of the last run, and starts the periodic checks for followers that lag or are cut off. */
     public void startup() {
         watermarks.load();
         if (context.settings().outgoing().isSecured()) {
@@ -154,6 +157,8 @@ public final class ReplicaManager implements AutoCloseable {
         // in Kafka.
         long shrinkIntervalMs = Math.max(1, context.settings().lagTimeMaxMs() / 2);
         tasks.add(scheduler.schedule("isr-expiration", this::shrinkIsrs, 0, shrinkIntervalMs));
+        CutOffFollowers cutOff = new CutOffFollowers(context, this::forEachLed);
+        tasks.add(scheduler.schedule("cut-off-followers", cutOff::check, 0, CutOffFollowers.CHECK_MS));
     }
 
     /** Before a controlled shutdown: partitions whose ISR this broker leaves from now on are not fetched any more. */

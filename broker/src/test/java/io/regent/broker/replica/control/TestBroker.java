@@ -16,6 +16,7 @@ import io.regent.broker.replica.ReplicationThrottle;
 import io.regent.broker.replica.ReplicationThrottles;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.common.MonotonicTime;
+import io.regent.controller.port.UnreliablePeers;
 import io.regent.controller.zk.registry.WriteFence;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,6 +68,8 @@ public final class TestBroker implements AutoCloseable {
     /** The test plays the registrar too. */
     final WriteFence fence = new WriteFence(() -> {});
 
+    volatile UnreliablePeers unreliablePeers = UnreliablePeers.NONE;
+
     public final Properties topicConfig = new Properties();
     /** Topics whose logs cannot be created, because of an unexpected exception. */
     final Set<String> broken = ConcurrentHashMap.newKeySet();
@@ -110,6 +113,7 @@ public final class TestBroker implements AutoCloseable {
                         controller,
                         brokerEpoch::get,
                         fence::allowsWrites,
+                        () -> unreliablePeers,
                         scheduler,
                         new Metrics(clock),
                         traffic,
@@ -126,6 +130,7 @@ public final class TestBroker implements AutoCloseable {
                 controller,
                 brokerEpoch::get,
                 fence::allowsWrites,
+                () -> unreliablePeers,
                 new DelayedOperations(),
                 new ReplicaMetrics(scheduler),
                 traffic,

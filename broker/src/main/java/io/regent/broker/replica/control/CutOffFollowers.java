@@ -1,0 +1,47 @@
+package io.regent.broker.replica.control;
+
+import io.regent.broker.replica.Partition;
+import io.regent.broker.replica.PartitionContext;
+import io.regent.controller.port.UnreliablePeers;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Removes followers from this broker's ISRs that a network cut separates from it, without the wait of
+ * replica.lag.time.max.ms. Missing fetches alone would not do as evidence, since a follower with a slow disk pauses too.
+ *
+ * <p>While the heartbeats show a cut, this class watches the fetches in rounds. At the end of a round, a follower behind
+ * the cut leaves if it has not fetched in that round, and enough other members have. One periodic task calls it.
+ */
+final class CutOffFollowers {
+    static final long CHECK_MS = 250;
+
+    /** Longer than an idle follower's fetch waits by default. */
+    static final long ROUND_MS = 750;
+
+    private final PartitionContext context;
+    private final Consumer<Consumer<Partition>> forEachLed;
+
+    /** The nodes that were cut off when the round began. */
+    private Set<Integer> cutOff = Set.of();
+
+    private long roundBeganMs;
+
+    CutOffFollowers(PartitionContext context, Consumer<Consumer<Partition>> forEachLed) {
+        this.context = context;
+        this.forEachLed = forEachLed;
+    }
+
+    void check() {
+        UnreliablePeers peers = context.unreliablePeers().get();
+        long nowMs = context.time().milliseconds();
+        if (!cutOff.isEmpty() && cutOff.containsAll(peers.cutOff())) {
+            if (nowMs - roundBeganMs < ROUND_MS) {
+                return;
+            }
+            forEachLed.accept(partition -> partition.maybeRemoveCutOffFollowers(peers, roundBeganMs));
+        }
+        cutOff = peers.cutOff();
+        roundBeganMs = nowMs;
+    }
+}

@@ -1,0 +1,169 @@
+package io.regent.broker.replica.control;
+
+import static io.regent.broker.replica.control.TestRecords.append;
+import static io.regent.broker.replica.control.TestRecords.follow;
+import static io.regent.broker.replica.control.TestRecords.produce;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.controller.port.UnreliablePeers;
+import java.nio.file.Path;
+import java.util.Set;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Broker 1 leads, and its follower 3 is cut off from it or hangs repeatedly. */
+class UnreliableFollowerTest {
+    private static final UnreliablePeers CUT_OFF = new UnreliablePeers(Set.of(3), Set.of());
+    private static final UnreliablePeers FLAPPING = new UnreliablePeers(Set.of(), Set.of(3));
+
+    private TestBroker broker;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        broker = new TestBroker(1, directory);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        broker.close();
+    }
+
+    private void leadAll() {
+        broker.lead(5, 1, 2, 3);
+        follow(broker, 2, 0);
+        follow(broker, 3, 0);
+        broker.scheduler.advance(CutOffFollowers.CHECK_MS);
+    }
+
+    /** Lets two rounds pass, in which these followers fetch at this offset. */
+    private void passRounds(long offset, int... fetching) {
+        for (long ms = 0; ms <= 2 * CutOffFollowers.ROUND_MS; ms += CutOffFollowers.CHECK_MS) {
+            broker.scheduler.advance(CutOffFollowers.CHECK_MS);
+            for (int follower : fetching) {
+                follow(broker, follower, offset);
+            }
+        }
+    }
+
+    @Test
+    void aFollowerThatIsCutOffLeavesAndTheWaitingWriteSucceeds() {
+        broker.topicConfig.put("min.insync.replicas", "2");
+        leadAll();
+        var written = produce(broker, -1, "a");
+        broker.unreliablePeers = CUT_OFF;
+
+        passRounds(1, 2);
+
+        assertThat(written).isNotDone();
+        assertThat(broker.controller.proposedIsr()).containsExactly(1, 2);
+        broker.controller.agree();
+        assertThat(written).isCompletedWithValueMatching(response -> response.error == Errors.NONE);
+    }
+
+    @Test
+    void aFollowerThatOnlyPausesItsFetchesStays() {
+        leadAll();
+        append(broker, "a");
+
+        passRounds(1, 2);
+
+        assertThat(broker.controller.waiting()).isZero();
+    }
+
+    @Test
+    void aFollowerThatStillFetchesBehindACutStays() {
+        leadAll();
+        append(broker, "a");
+        broker.unreliablePeers = CUT_OFF;
+
+        passRounds(0, 2, 3);
+
+        assertThat(broker.controller.waiting()).isZero();
+    }
+
+    @Test
+    void aFollowerBehindACutStaysWhileItHasAllRecords() {
+        leadAll();
+        broker.unreliablePeers = CUT_OFF;
+
+        passRounds(0, 2);
+
+        assertThat(broker.controller.waiting()).isZero();
+    }
+
+    @Test
+    void aFollowerBehindACutStaysIfNoOtherHasFetchedSince() {
+        leadAll();
+        append(broker, "a");
+        follow(broker, 2, 1);
+        broker.unreliablePeers = CUT_OFF;
+
+        passRounds(1);
+
+        assertThat(broker.controller.waiting()).isZero();
+    }
+
+    @Test
+    void aFollowerBehindACutStaysIfTheMinimumNeedsIt() {
+        broker.topicConfig.put("min.insync.replicas", "3");
+        leadAll();
+        append(broker, "a");
+        broker.unreliablePeers = CUT_OFF;
+
+        passRounds(1, 2);
+
+        assertThat(broker.controller.waiting()).isZero();
+    }
+
+    @Test
+    void aFlappingFollowerDelaysNoWriteAndJoinsAfterItsWait() {
+        broker.unreliablePeers = FLAPPING;
+        broker.lead(5, 1, 2);
+        follow(broker, 3, 0);
+        var written = produce(broker, -1, "a");
+        follow(broker, 2, 1);
+        assertThat(written).isCompleted();
+        follow(broker, 3, 1);
+        assertThat(broker.controller.waiting()).isZero();
+
+        broker.unreliablePeers = UnreliablePeers.NONE;
+        follow(broker, 3, 1);
+
+        assertThat(broker.controller.proposedIsr()).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void aFlappingFollowerJoinsALeaderThatIsAlone() {
+        broker.unreliablePeers = FLAPPING;
+        broker.lead(5, 1);
+
+        follow(broker, 3, 0);
+
+        assertThat(broker.controller.proposedIsr()).containsExactly(1, 3);
+    }
+
+    @Test
+    void aFlappingFollowerJoinsIfTheMinimumNeedsIt() {
+        broker.topicConfig.put("min.insync.replicas", "3");
+        broker.unreliablePeers = FLAPPING;
+        broker.lead(5, 1, 2);
+
+        follow(broker, 3, 0);
+
+        assertThat(broker.controller.proposedIsr()).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void aFlappingFollowerJoinsBesideAMemberThatIsSuspected() {
+        broker.unreliablePeers = FLAPPING;
+        broker.lead(5, 1, 2);
+        broker.aliveBrokers(1, 3);
+
+        follow(broker, 3, 0);
+
+        assertThat(broker.controller.proposedIsr()).containsExactly(1, 2, 3);
+    }
+}

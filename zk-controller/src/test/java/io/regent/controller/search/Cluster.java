@@ -1,6 +1,7 @@
 package io.regent.controller.search;
 
 import io.regent.controller.ElectionRules;
+import io.regent.controller.port.UnreliablePeers;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionState;
@@ -11,6 +12,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The nodes of a cluster with one partition, their sessions and their logs, and what each {@link Step} does to them. {@link
@@ -97,7 +99,13 @@ final class Cluster {
             case REPORT -> node.isPauseReported = true;
             case RESUME -> resume(node);
             case CUT -> node.isCut = true;
-            case RECONNECT -> node.isCut = false;
+            case CUT_FROM_LEADER -> node.cutFrom = node.role.leader();
+            case NOTICE_CUT -> removeCutOffFollower(node);
+            case FLAP -> node.isFlapping = true;
+            case RECONNECT -> {
+                node.isCut = false;
+                node.cutFrom = 0;
+            }
             case KILL -> end(node, Node.Status.KILLED, now);
             case STOP -> stop(node, now);
             case PAUSE -> pause(node, now);
@@ -188,6 +196,7 @@ final class Cluster {
             nodes.forEach(other -> other.heard &= ~node.bit());
         }
         node.status = how;
+        node.isFlapping = false;
         node.role = PartitionState.NONE;
         node.heard = 0;
         node.knowsKafkaBroker = false;
@@ -241,6 +250,7 @@ final class Cluster {
     /** Sessions end, the leader drops the followers that lag, and the controller's timers fire. */
     private void waitLong(Choices choices) {
         endSessionsUpTo(Integer.MAX_VALUE, choices);
+        nodes.forEach(node -> node.isFlapping = false);
         dropLaggingFollowers(choices);
         for (int round = 0; controller.fireTimers(); round++) {
             requireEnd(round);
@@ -338,7 +348,10 @@ final class Cluster {
     }
 
     private static boolean follows(Node node, Node leader) {
-        return node != leader && node.role.leaderEpoch() == leader.role.leaderEpoch() && node.reaches(leader);
+        return node != leader
+                && node.role.leaderEpoch() == leader.role.leaderEpoch()
+                && node.reaches(leader)
+                && node.cutFrom != leader.id;
     }
 
     boolean hasCaughtUp(Node node) {
@@ -389,11 +402,37 @@ final class Cluster {
             if (!state().isr().contains(node.id)
                     && node.role.leaderEpoch() == state().leaderEpoch()
                     && hasCaughtUp(node)
+                    && !keepsOut(leader().orElseThrow(), node)
                     && controller.alterIsr(leader().orElseThrow(), state().isr().union(Replicas.of(node.id)))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean keepsOut(Node leader, Node follower) {
+        if (!follower.isFlapping || !leader.isRegent()) {
+            return false;
+        }
+        Replicas alive = state().isr().filter(id -> node(id).hasSession() && !node(id).isIn(leader.verdicts));
+        boolean keepsOut = new UnreliablePeers(Set.of(), Set.of(follower.id))
+                .keepsOut(follower.id, state().isr().toList(), minIsr, alive::contains);
+        Property.LEAVES_ENOUGH_MEMBERS.require(!keepsOut || alive.size() >= Math.max(2, minIsr), this);
+        return keepsOut;
+    }
+
+    private void removeCutOffFollower(Node follower) {
+        Node leader = leader().orElseThrow();
+        Replicas fetching = state().isr().filter(id -> id == leader.id || follows(node(id), leader));
+        Set<Integer> leaving = new UnreliablePeers(Set.of(follower.id), Set.of())
+                .removable(
+                        state().isr().toList(),
+                        minIsr,
+                        fetching::contains,
+                        id -> node(id).log.end() < leader.log.end());
+        if (!leaving.isEmpty() && controller.alterIsr(leader, state().isr().filter(id -> !leaving.contains(id)))) {
+            Property.LEAVES_ENOUGH_MEMBERS.require(fetching.size() >= Math.max(2, minIsr), this);
+        }
     }
 
     /** A leader keeps a follower that has its whole log, also one that does not fetch. */

@@ -28,6 +28,12 @@ final class Node {
     Status status = Status.RUNNING;
     boolean isCut;
 
+    /** The one broker from which this node cannot fetch, or 0. */
+    int cutFrom;
+
+    /** Whether the other nodes have seen this process hang repeatedly. */
+    boolean isFlapping;
+
     /** The broker epoch of the registration, until the session ends. */
     long epoch;
 
@@ -80,6 +86,8 @@ final class Node {
         Node copy = new Node(id, rules);
         copy.status = status;
         copy.isCut = isCut;
+        copy.cutFrom = cutFrom;
+        copy.isFlapping = isFlapping;
         copy.epoch = epoch;
         copy.isDeregistered = isDeregistered;
         copy.silentSince = silentSince;
@@ -162,6 +170,8 @@ final class Node {
         if (isReplica) {
             print.add(status == Status.KILLED)
                     .add(isCut)
+                    .add(cutFrom)
+                    .add(isFlapping)
                     .add(log.records())
                     .add(log.start())
                     .add(hasFailedDirectory)

@@ -69,6 +69,13 @@ class SearchTest {
         assertFindsNothing(regent::equals, new Search.Bounds(3, 2, kinds("KILL,PAUSE,LOSE_TAIL,DELETE_RECORDS")));
     }
 
+    @Tag("thorough")
+    @Test
+    void noThreeFaultsWithHalfReachableOrFlappingBrokersBreakAPromise() throws Exception {
+        Setup regent = new Setup(List.of(REGENT, REGENT, REGENT), 3, 2, false, Setup.Variant.USUAL);
+        assertFindsNothing(regent::equals, new Search.Bounds(3, 2, kinds("KILL,PAUSE,CUT_FROM_LEADER,FLAP")));
+    }
+
     /** It takes four records for a log to be longer than another without containing it. */
     @Tag("thorough")
     @Test

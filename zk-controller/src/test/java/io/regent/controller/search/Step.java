@@ -15,10 +15,13 @@ record Step(Kind kind, int node) {
         REPORT(false, "wait for the verdict of silence on node %d"),
         RESUME(false, "resume node %d (SIGCONT)"),
         RECONNECT(false, "let the other nodes reach node %d again"),
+        NOTICE_CUT(false, "let the leader notice that broker %d is cut off from it"),
         KILL(true, "kill node %d (SIGKILL)"),
         STOP(true, "stop node %d cleanly"),
         PAUSE(true, "pause node %d (SIGSTOP)"),
         CUT(true, "cut node %d off from the other nodes, but not from clients and ZooKeeper"),
+        CUT_FROM_LEADER(true, "cut broker %d off from the present leader alone"),
+        FLAP(true, "let broker %d be one that has hung repeatedly"),
         LOSE_TAIL(true, "remove the last record from the log of broker %d"),
         EMPTY_DISK(true, "empty the disk of broker %d"),
         FAIL_DIRECTORY(true, "let the partition's log directory on broker %d fail until it restarts"),
@@ -65,7 +68,13 @@ record Step(Kind kind, int node) {
                         && target.hasSession()
                         && !target.isPauseReported;
             case RESUME -> target.status == Node.Status.PAUSED;
-            case RECONNECT -> target.isCut && target.runs();
+            case RECONNECT -> (target.isCut || target.cutFrom > 0) && target.runs();
+            case NOTICE_CUT ->
+                cluster.leader()
+                        .filter(leader -> leader.isRegent() && leader.id == target.cutFrom)
+                        .isPresent();
+            case CUT_FROM_LEADER -> hasSpareReplica(setup) && cluster.follows(target);
+            case FLAP -> hasSpareReplica(setup) && isReplica && target.runs() && !target.isFlapping;
             case KILL -> !target.isDown();
             case STOP, PAUSE -> target.runs();
             case CUT ->
@@ -88,6 +97,11 @@ record Step(Kind kind, int node) {
                 cluster.nodes().stream().anyMatch(Node::runs)
                         && cluster.nodes().stream().allMatch(each -> each.runs() || each.isDown());
         };
+    }
+
+    /** With two replicas, leaders neither remove a silent follower nor keep one out. */
+    private static boolean hasSpareReplica(Setup setup) {
+        return setup.hasWitnesses() && setup.replicaCount() > 2;
     }
 
     @Override

@@ -78,9 +78,10 @@ final class SimReplication {
             world.acknowledgedByLeaderOnly(node, partition, replica);
         }
         boolean recovers = replica.recovery == LeaderRecovery.RECOVERING;
-        boolean isAsIs = inSync.size() == replica.isr.size() && inSync.containsAll(replica.isr);
+        Replicas wanted = inSync.filter(id -> replica.isr.contains(id) || !keepsOut(id, replica, inSync));
+        boolean isAsIs = wanted.size() == replica.isr.size() && wanted.containsAll(replica.isr);
         if (replica.requestedIsr.isEmpty() && (!isAsIs || recovers)) {
-            replica.requestedIsr = recovers ? replica.isr : inSync;
+            replica.requestedIsr = recovers ? replica.isr : wanted;
             replica.requestedEpochs = node.role().isKafka() ? Map.of() : brokerEpochs(replica.requestedIsr);
         }
         if (!replica.requestedIsr.isEmpty() && !replica.inFlight && !replica.refused) {
@@ -90,6 +91,20 @@ final class SimReplication {
                 alter(partition, replica);
             }
         }
+    }
+
+    private boolean keepsOut(int follower, SimBroker.Replica replica, Replicas fetching) {
+        int minIsr = Math.min(world.minIsr(), replica.replicas.size());
+        boolean keepsOut = node.regentController()
+                .filter(own -> own.loop()
+                        .status()
+                        .unreliablePeers()
+                        .keepsOut(follower, replica.isr.toList(), minIsr, fetching::contains))
+                .isPresent();
+        if (keepsOut) {
+            world.counters().reach(Situation.FLAPPING_FOLLOWER_KEPT_OUT);
+        }
+        return keepsOut;
     }
 
     /** All of the ISR have the leader's log. A consumer reads each record as soon as the high watermark has passed it. */

@@ -75,6 +75,7 @@
     <lz4.version>1.10.1</lz4.version>
     <zstd.version>1.5.6-4</zstd.version>
     <jose4j.version>0.9.6</jose4j.version>
+    <asm.version>9.10.1</asm.version>
     <kerby.version>2.1.0</kerby.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>

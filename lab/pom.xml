@@ -10,11 +10,17 @@
   <name>Regent :: lab</name>
   <description>Drills, comparisons and benchmarks</description>
 
-  <!-- The jar is loaded on top of the class path of cli, so it can use no other libraries at run time. -->
+  <!-- The jar is loaded on top of the class path of cli, so its manifest has to name any other library. -->
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>
       <artifactId>cli</artifactId>
+    </dependency>
+    <!-- Drills of slow disks change the JDK's classes for files. -->
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>${asm.version}</version>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
@@ -33,4 +39,38 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Class-Path>asm-${asm.version}.jar</Class-Path>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>copy-run-time-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeGroupIds>org.ow2.asm</includeGroupIds>
+              <includeScope>runtime</includeScope>
+              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -24,7 +24,7 @@ class BuildScriptTest {
                     mkdir -p $module/target/quick/lib
                     touch $module/target/quick/$module-$VERSION.jar $module/target/quick/$module-$VERSION-tests.jar
                 done
-                touch cli/target/quick/lib/library-$VERSION.jar
+                touch cli/target/quick/lib/library-$VERSION.jar lab/target/quick/lib/lab-library-$VERSION.jar
                 echo BUILD SUCCESS
                 """);
         assertThat(bin.resolve("mvn").toFile().setExecutable(true)).isTrue();
@@ -32,7 +32,7 @@ class BuildScriptTest {
         Files.delete(clone.resolve("cli/target/regent.built"));
 
         assertThat(build("0.10.0").toFile().list())
-                .contains("cli-0.10.0.jar", "library-0.10.0.jar")
+                .contains("cli-0.10.0.jar", "library-0.10.0.jar", "lab-library-0.10.0.jar")
                 .allMatch(jar -> jar.endsWith("-0.10.0.jar"));
     }
 

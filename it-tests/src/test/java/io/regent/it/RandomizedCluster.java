@@ -6,7 +6,7 @@ import io.regent.cli.node.Signal;
 import io.regent.cli.node.ZooKeeperView;
 import io.regent.it.random.Cluster;
 import io.regent.it.random.Setup;
-import io.regent.it.random.SlowDisks;
+import io.regent.lab.node.SlowDisks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,14 +16,16 @@ import java.util.Map;
 final class RandomizedCluster implements Cluster, AutoCloseable {
     private final Setup setup;
     private final Path directory;
+    private final SlowDisks disks;
     private final ItCluster cluster;
     private final BrokerProxies proxies = new BrokerProxies();
 
     /** @param directory takes the certificates and the agent of the slow disks */
-    RandomizedCluster(Setup setup, Path directory) throws IOException, ClassNotFoundException {
+    RandomizedCluster(Setup setup, Path directory) throws IOException {
         this.setup = setup;
         this.directory = directory;
-        MixedLauncher launcher = new MixedLauncher().jvmOptions(List.of(SlowDisks.writeAgent(directory)));
+        this.disks = new SlowDisks(directory);
+        MixedLauncher launcher = new MixedLauncher().jvmOptions(List.of(disks.jvmOption()));
         Setup.BROKERS.stream().filter(setup::runsKafka).forEach(broker -> launcher.kafka("kafka-3.9", broker));
         this.cluster = ItCluster.prepare(Setup.BROKERS.size(), Map.of(), launcher);
     }
@@ -65,6 +67,11 @@ final class RandomizedCluster implements Cluster, AutoCloseable {
     @Override
     public List<Path> logDirs(int broker) {
         return cluster.local().files().logDirs(NodeName.broker(broker));
+    }
+
+    @Override
+    public SlowDisks disks() {
+        return disks;
     }
 
     @Override

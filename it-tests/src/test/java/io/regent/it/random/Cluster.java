@@ -3,6 +3,7 @@ package io.regent.it.random;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.cli.node.Signal;
 import io.regent.cli.node.ZooKeeperView;
+import io.regent.lab.node.SlowDisks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +19,8 @@ public interface Cluster {
     ZooKeeperView zooKeeper();
 
     List<Path> logDirs(int broker);
+
+    SlowDisks disks();
 
     boolean isDead(int broker);
 

@@ -1,6 +1,7 @@
 package io.regent.it.random;
 
 import io.regent.cli.node.Signal;
+import io.regent.lab.node.SlowDisks.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +15,10 @@ import org.apache.kafka.common.TopicPartition;
  * recovers. Then all is repaired. The steps depend only on the seed, never on the state of the cluster.
  */
 final class Rounds {
+    /** What nearly every request does to a segment. */
+    private static final List<Operation> FREQUENT_OPERATIONS =
+            List.of(Operation.READ, Operation.TRANSFER, Operation.WRITE, Operation.SYNC);
+
     /** A delay that usually lasts until the disk is repaired. */
     private static final int STALL_MS = 30_000;
 
@@ -47,9 +52,9 @@ final class Rounds {
         steps.add(election(victim));
         // A truncation is rare, so it has to be slow more often than the others to meet another fault at all.
         if (dice.chance(75)) {
-            steps.add(slowDisk(victim, dice.between(1, 3), SlowDisks.TRUNCATE, STALL_MS));
+            steps.add(slowDisk(victim, dice.between(1, 3), Operation.TRUNCATE, STALL_MS));
         }
-        for (String operation : dice.some(SlowDisks.FREQUENT_OPERATIONS, 20)) {
+        for (Operation operation : dice.some(FREQUENT_OPERATIONS, 20)) {
             int logs = dice.pick(List.of(1, 3, ALL.size() / 2, ALL.size()));
             steps.add(slowDisk(dice.pick(Setup.BROKERS), logs, operation, dice.pick(List.of(20, 200, STALL_MS))));
         }
@@ -130,12 +135,12 @@ final class Rounds {
     }
 
     /** If only a few logs are slow, the threads that wait for them are overtaken by others. */
-    private Step slowDisk(int broker, int logs, String operation, int delayMs) {
+    private Step slowDisk(int broker, int logs, Operation operation, int delayMs) {
         List<TopicPartition> partitions = dice.shuffled(ALL).subList(0, logs);
         return new Step(
                 "Delay each %s on broker %d by %d ms for %s".formatted(operation, broker, delayMs, partitions),
                 0,
-                run -> run.disks().slowDown(broker, partitions, operation, delayMs));
+                run -> run.slowDown(broker, partitions, operation, delayMs));
     }
 
     private Step slowLink(int broker) {

@@ -1,11 +1,15 @@
 package io.regent.it.random;
 
-import java.io.IOException;
+import io.regent.lab.node.SlowDisks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 
 /** One run on a cluster that serves: it starts the traffic, applies rounds of faults, and audits the result. One thread. */
 public final class Run implements AutoCloseable {
@@ -104,10 +108,10 @@ public final class Run implements AutoCloseable {
     }
 
     /** What a thread does after its long wait for the disk stays visible to {@link IsrWatch}, as replication cannot undo it at once. */
-    void repairDisksBehindStalledLinks() throws IOException {
+    void repairDisksBehindStalledLinks() {
         Setup.BROKERS.forEach(cluster::stallLink);
         for (int broker : Setup.BROKERS) {
-            disks().restore(broker);
+            cluster.logDirs(broker).forEach(cluster.disks()::restore);
         }
     }
 
@@ -131,8 +135,13 @@ public final class Run implements AutoCloseable {
         return new Processes(cluster, journal);
     }
 
-    SlowDisks disks() {
-        return new SlowDisks(cluster);
+    /** Delays an operation on the segments of these partitions, in whichever log directory they are. */
+    void slowDown(int broker, List<TopicPartition> partitions, SlowDisks.Operation operation, int delayMs) {
+        // A log that was moved has been opened in a directory with a suffix.
+        Pattern segments = Pattern.compile(partitions.stream()
+                .map(partition -> Pattern.quote(partition.toString()))
+                .collect(Collectors.joining("|", "^(", ")[./].*\\.log$")));
+        cluster.logDirs(broker).forEach(logDir -> cluster.disks().delay(logDir, segments, Set.of(operation), delayMs));
     }
 
     @Override

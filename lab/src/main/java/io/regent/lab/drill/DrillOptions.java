@@ -222,6 +222,7 @@ final class DrillOptions {
                 failingDisks || smallDisk ? 2 : 1,
                 needs(plan, Need.LINKS),
                 smallDisk,
+                needs(plan, Need.SLOW_DISKS),
                 secure,
                 settings(overrides),
                 keep,

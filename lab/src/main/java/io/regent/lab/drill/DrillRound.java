@@ -264,6 +264,11 @@ final class DrillRound implements Scene {
     }
 
     @Override
+    public Expectation expected() {
+        return expected;
+    }
+
+    @Override
     public Site site() {
         return casualties.site();
     }

@@ -28,7 +28,17 @@ class LostSiteOptionsTest {
     void aZoneGetsThreeRacksAndTheChosenTimes() {
         assertThat(shape("--fault zone --by cut --zookeeper-times usual"))
                 .isEqualTo(new ClusterShape(
-                        6, 3, 1, true, false, false, Map.of(), false, ClusterShape.Layout.RACKS, EnsembleTimes.USUAL));
+                        6,
+                        3,
+                        1,
+                        true,
+                        false,
+                        false,
+                        false,
+                        Map.of(),
+                        false,
+                        ClusterShape.Layout.RACKS,
+                        EnsembleTimes.USUAL));
     }
 
     @Test

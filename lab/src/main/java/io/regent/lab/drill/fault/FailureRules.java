@@ -18,6 +18,7 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
     private static final String DETECTION = "regent.failure.detection";
     private static final String SILENCE = "regent.failure.silence.timeout.ms";
     private static final String HEARTBEAT = "regent.failure.heartbeat.timeout.ms";
+    private static final String STALL = "regent.failure.disk.stall.timeout.ms";
     private static final String ZOOKEEPER_SESSION = "zookeeper.session.timeout.ms";
     private static final String BROKER_SESSION = "broker.session.timeout.ms";
     private static final String QUORUM_FETCH = "controller.quorum.fetch.timeout.ms";
@@ -108,6 +109,19 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
                             + ") is declared dead");
         }
         return afterSession(controller);
+    }
+
+    /** After the disk of a broker has stalled; empty if that broker keeps its roles. */
+    Optional<Limit> afterStall() {
+        Limit silence = afterSilence(false);
+        if (number(STALL) == 0 || silence.equals(afterSession(false))) {
+            return Optional.empty();
+        }
+        // The next heartbeat is due up to a quarter of the timeout later, and a client reconnects after the verdict.
+        return Optional.of(new Limit(
+                number(STALL) + silence.waitMs() + PROMPT_FAILOVER_MS,
+                "a broker whose disk makes no progress for " + STALL + " (" + number(STALL)
+                        + ") stops responding to heartbeats, and " + silence.rule()));
     }
 
     /**

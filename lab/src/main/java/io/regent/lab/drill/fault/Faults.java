@@ -18,6 +18,7 @@ public final class Faults {
             new RollingRestart(),
             new KillDuringMoves(),
             new FullDisk(),
+            new StalledDisk(),
             new PowerCut(1, 0, 1),
             new Drain(),
             new LostSite(LostSite.Extent.host, LostSite.Means.kill),

@@ -19,6 +19,8 @@ public enum Need {
     LINKS,
     /** Log directories that can be filled. */
     SMALL_DISK,
+    /** Nodes whose access to files can be delayed. */
+    SLOW_DISKS,
     /** A controller that executes plans: Regent's. */
     PLANS
 }

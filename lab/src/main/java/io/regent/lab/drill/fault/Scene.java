@@ -18,6 +18,9 @@ public interface Scene {
     /** The broker that the fault hits; for a fault of ZooKeeper or of all brokers, the active controller. */
     BrokerAddress victim();
 
+    /** What should happen in this round. */
+    Expectation expected();
+
     /** The victim, and the nodes that fail with it. */
     Site site();
 

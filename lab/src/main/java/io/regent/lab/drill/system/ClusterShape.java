@@ -11,6 +11,7 @@ import java.util.Map;
  * @param logDirs log directories of each broker
  * @param divisible whether nodes and clients reach each other over a network from which a node can be cut off
  * @param smallDisk whether the last log directory of each broker is a small file system of its own, which can be filled
+ * @param slowDisks whether the nodes' access to files can be delayed
  * @param secure whether it has TLS, logins and ACLs, as after {@code cluster up --secure}
  * @param overrides settings of each broker
  * @param keep whether to keep the directory, with its logs
@@ -23,6 +24,7 @@ public record ClusterShape(
         int logDirs,
         boolean divisible,
         boolean smallDisk,
+        boolean slowDisks,
         boolean secure,
         Map<String, String> overrides,
         boolean keep,
@@ -55,6 +57,7 @@ public record ClusterShape(
                 logDirs,
                 divisible,
                 smallDisk,
+                false,
                 secure,
                 overrides,
                 keep,

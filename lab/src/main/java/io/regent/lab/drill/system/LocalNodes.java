@@ -7,6 +7,7 @@ import io.regent.cli.common.CleanUp;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.node.EnsembleTimes;
 import io.regent.cli.node.Signal;
+import io.regent.lab.node.SlowDisks;
 import io.regent.lab.node.StoredLogs;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,14 +28,24 @@ final class LocalNodes implements OwnNodes {
 
     private final LocalCluster cluster;
     private final Optional<Network> network;
+    private final Optional<SlowDisks> slowDisks;
     private final CleanUp cleanUp;
     private final LocalEnsemble ensemble;
 
-    /** @param network the cluster's connections, if they can be cut */
-    LocalNodes(LocalCluster cluster, Optional<Network> network, CleanUp cleanUp, EnsembleTimes times) {
+    /**
+     * @param network the cluster's connections, if they can be cut
+     * @param slowDisks the cluster's disks, if they can be slowed down
+     */
+    LocalNodes(
+            LocalCluster cluster,
+            Optional<Network> network,
+            Optional<SlowDisks> slowDisks,
+            CleanUp cleanUp,
+            EnsembleTimes times) {
         this.ensemble = new LocalEnsemble(cluster, times);
         this.cluster = cluster;
         this.network = network;
+        this.slowDisks = slowDisks;
         this.cleanUp = cleanUp;
     }
 
@@ -94,6 +105,22 @@ final class LocalNodes implements OwnNodes {
         NodeName node = NodeName.broker(broker.id());
         return "broker " + broker.id() + " has no space left in "
                 + SmallDisk.fill(cluster.pidOf(node), cluster.files().logDir(node, 2));
+    }
+
+    @Override
+    public String stallDisk(BrokerAddress broker) {
+        cluster.files().logDirs(NodeName.broker(broker.id())).forEach(disks()::stall);
+        return "broker " + broker.id() + " waits for each write to its disk";
+    }
+
+    @Override
+    public String restoreDisk(BrokerAddress broker) {
+        cluster.files().logDirs(NodeName.broker(broker.id())).forEach(disks()::restore);
+        return "the disk of broker " + broker.id() + " continues";
+    }
+
+    private SlowDisks disks() {
+        return slowDisks.orElseThrow(() -> new IllegalStateException("the cluster was started without slow disks"));
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.regent.cli.node.ProcessTable;
 import io.regent.cli.node.Signal;
 import io.regent.lab.node.KRaftLauncher;
 import io.regent.lab.node.ProcessMemory;
+import io.regent.lab.node.SlowDisks;
 import io.regent.local.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,14 +54,15 @@ public final class OwnCluster implements ClusterUnderTest {
             String description,
             TemporaryDirectory directory,
             ClusterShape shape,
-            Optional<Network> network) {
+            Optional<Network> network,
+            Optional<SlowDisks> slowDisks) {
         this.cluster = cluster;
         this.description = description;
         this.directory = directory;
         this.keep = shape.keep();
         this.network = network;
         this.cleanUp = new CleanUp("drill-cleanup", this::clear);
-        this.nodes = new LocalNodes(cluster, network, cleanUp, shape.times());
+        this.nodes = new LocalNodes(cluster, network, slowDisks, cleanUp, shape.times());
     }
 
     /**
@@ -93,11 +95,6 @@ public final class OwnCluster implements ClusterUnderTest {
         cluster.files().amend(server, settings);
     }
 
-    private static NodeLauncher small(NodeLauncher launcher) {
-        SmallDisk.requirePossible();
-        return new SmallDisk(launcher, "data-2");
-    }
-
     /**
      * Starts nodes in KRaft mode (KIP-500), and waits until all of them serve.
      *
@@ -124,8 +121,9 @@ public final class OwnCluster implements ClusterUnderTest {
             ClusterState state,
             ClusterShape shape,
             SortedMap<Integer, Integer> controllerPorts) {
-        NodeLauncher bound = new BoundLauncher(launcher);
-        NodeLauncher used = shape.smallDisk() ? small(bound) : bound;
+        if (shape.smallDisk()) {
+            SmallDisk.requirePossible();
+        }
         Optional<Network> network =
                 shape.divisible() ? Optional.of(Network.open(state, controllerPorts, shape)) : Optional.empty();
         TemporaryDirectory directory = new TemporaryDirectory("regent-drill-");
@@ -133,6 +131,11 @@ public final class OwnCluster implements ClusterUnderTest {
             directory.keep();
         }
         ClusterFiles files = new ClusterFiles(directory.path());
+        Optional<SlowDisks> slowDisks =
+                shape.slowDisks() ? Optional.of(new SlowDisks(directory.path())) : Optional.empty();
+        NodeLauncher bound =
+                new BoundLauncher(slowDisks.map(disks -> disks.addTo(launcher)).orElse(launcher));
+        NodeLauncher used = shape.smallDisk() ? new SmallDisk(bound, "data-2") : bound;
         return new OwnCluster(
                 network.map(own -> own.cluster(files, used, state))
                         .orElseGet(() -> new LocalCluster(files, used, state)),
@@ -141,7 +144,8 @@ public final class OwnCluster implements ClusterUnderTest {
                         + network.map(own -> ", connected by " + own.name()).orElse(""),
                 directory,
                 shape,
-                network);
+                network,
+                slowDisks);
     }
 
     private static String describeEnsemble(ClusterShape shape) {

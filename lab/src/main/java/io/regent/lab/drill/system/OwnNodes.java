@@ -36,6 +36,12 @@ public interface OwnNodes {
     /** Fills a log directory of a broker. Only a restart of the broker empties it again. */
     String fillDisk(BrokerAddress broker);
 
+    /** Holds all writes and syncs in the log directories of a broker. */
+    String stallDisk(BrokerAddress broker);
+
+    /** Ends the stall. What was held then completes. */
+    String restoreDisk(BrokerAddress broker);
+
     /** Whether a broker's process exists. */
     boolean runs(BrokerAddress broker);
 

@@ -25,12 +25,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class FaultsTest {
+    private static final FailureRules REGENT = new FailureRules(
+            Map.of(
+                    "regent.failure.detection", "connection",
+                    "regent.failure.silence.timeout.ms", "2000",
+                    "regent.failure.disk.stall.timeout.ms", "1000",
+                    "zookeeper.session.timeout.ms", "18000"),
+            4);
+
     private final RecordingScene scene = new RecordingScene();
 
     /** Broker 2 of three is the victim. Each action leaves its name. */
     private static final class RecordingScene implements Scene, ClusterUnderTest, OwnNodes {
         private final List<String> events = new ArrayList<>();
         private int round = 1;
+        private FailureRules rules = REGENT;
         private Site site = Site.host(2, 3);
 
         @Override
@@ -224,6 +233,21 @@ class FaultsTest {
         }
 
         @Override
+        public String stallDisk(BrokerAddress broker) {
+            return "stall " + broker.id();
+        }
+
+        @Override
+        public String restoreDisk(BrokerAddress broker) {
+            return "restore " + broker.id();
+        }
+
+        @Override
+        public Expectation expected() {
+            return new StalledDisk().expected(new Situation(rules, false, round));
+        }
+
+        @Override
         public Runnable expiryOf(long session) {
             return () -> events.add("expire");
         }
@@ -271,6 +295,7 @@ class FaultsTest {
         "cut, cut 2, reconnect 2; await 2",
         "cut-zookeeper, cut 2 from ZooKeeper, reconnect 2; await 2",
         "zookeeper, 'kill [3], the leader', start ZooKeeper; await 2",
+        "stall, stall 2, restore 2; await 2",
         "disk, fill 2, stop 2; start 2; await 2",
     })
     void eachFaultIsUndone(String name, String done, String undone) {
@@ -341,11 +366,7 @@ class FaultsTest {
     @ParameterizedTest
     @MethodSource("all")
     void eachFaultSaysWhatShouldHappenAndWhy(Fault fault) {
-        Situation before = new Situation(
-                new FailureRules(
-                        Map.of("regent.failure.detection", "connection", "zookeeper.session.timeout.ms", "18000"), 4),
-                true,
-                1);
+        Situation before = new Situation(REGENT, true, 1);
         Expectation expected = fault.expected(before);
 
         assertThat(expected.text()).contains("no partition waits longer than");
@@ -361,6 +382,18 @@ class FaultsTest {
 
         assertThat(ofController.differences(0, true)).isEmpty();
         assertThat(ofAnother.differences(0, true)).containsExactly("the controller changed");
+    }
+
+    @Test
+    void aStallEndsByItselfWhereNothingReplacesTheBroker() {
+        scene.rules = new FailureRules(Map.of("zookeeper.session.timeout.ms", "18000"), 3);
+
+        new StalledDisk().strike(scene);
+        assertThat(scene.events).containsExactly("stall 2", "sleep 20000", "restore 2");
+
+        assertThat(new StalledDisk().undo(scene)).isTrue();
+        assertThat(scene.events).endsWith("restore 2", "await 2").containsOnlyOnce("restore 2");
+        assertThat(scene.expected().longestWaitMs()).isEqualTo(Expectation.NO_LIMIT);
     }
 
     @Test

@@ -1,0 +1,123 @@
+package io.regent.lab.node;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.instrument.ClassDefinition;
+import java.lang.instrument.Instrumentation;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+
+/**
+ * The part of {@link SlowDisks} that runs in a node's JVM. It is on the boot class path there, so it can use only the JDK.
+ *
+ * <p>Any thread may call it. A thread of its own reads the rules, so that an operation without a rule costs no system call.
+ */
+public final class SlowDiskAgent {
+    /** The classes of the JDK that are changed. Each has the name of its file in a field {@code path}. */
+    static final List<String> FILE_CLASSES =
+            List.of("sun.nio.ch.FileChannelImpl", "java.io.FileOutputStream", "java.io.RandomAccessFile");
+
+    static final String RULES = "rules";
+
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static volatile List<Rule> rules = List.of();
+
+    /**
+     * One line of the file of rules.
+     *
+     * @param files is found in the names of the files, relative to the directory
+     */
+    record Rule(long delayMs, String operation, Pattern files, String directory) {
+        static Rule parse(String line) {
+            String[] fields = line.split("\t", 4);
+            return new Rule(Long.parseLong(fields[0]), fields[1], Pattern.compile(fields[2]), fields[3]);
+        }
+
+        String line() {
+            return String.join("\t", Long.toString(delayMs), operation, files.pattern(), directory);
+        }
+
+        boolean covers(String file, String called) {
+            return operation.equals(called)
+                    && file.startsWith(directory)
+                    && file.startsWith(File.separator, directory.length())
+                    && files.matcher(file.substring(directory.length() + 1)).find();
+        }
+    }
+
+    private SlowDiskAgent() {}
+
+    /** @param directory holds the rules and the changed classes */
+    public static void premain(String directory, Instrumentation instrumentation) throws Exception {
+        Path file = Path.of(directory, RULES);
+        rules = read(file);
+        // The JDK's module must be able to read this class.
+        instrumentation.redefineModule(
+                File.class.getModule(), Set.of(SlowDiskAgent.class.getModule()), Map.of(), Map.of(), Set.of(), Map.of());
+        for (String name : FILE_CLASSES) {
+            instrumentation.redefineClasses(
+                    new ClassDefinition(Class.forName(name), Files.readAllBytes(Path.of(directory, name))));
+        }
+        Thread.ofPlatform().daemon().name("slow-disk").start(() -> follow(file));
+    }
+
+    private static void follow(Path file) {
+        try {
+            while (true) {
+                LockSupport.parkNanos(POLL_NS);
+                rules = read(file);
+            }
+        } catch (UncheckedIOException deleted) {
+            rules = List.of();
+        }
+    }
+
+    static List<Rule> read(Path file) {
+        try {
+            return Files.readAllLines(file).stream().map(Rule::parse).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * The changed classes call this before each operation on a file. As in the kernel, an interrupt does not end the wait.
+     *
+     * @param path null for a file without a name, such as the standard output
+     */
+    public static void before(String path, String operation) {
+        if (path == null || rules.isEmpty()) {
+            return;
+        }
+        String file = new File(path).getAbsolutePath();
+        long startNs = System.nanoTime();
+        boolean interrupted = false;
+        for (long leftNs = delayNs(file, operation);
+                leftNs > 0;
+                leftNs = delayNs(file, operation) - (System.nanoTime() - startNs)) {
+            interrupted |= Thread.interrupted();
+            LockSupport.parkNanos(Math.min(leftNs, POLL_NS));
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static long delayNs(String file, String operation) {
+        long longestMs = 0;
+        for (Rule rule : rules) {
+            if (rule.covers(file, operation)) {
+                longestMs = Math.max(longestMs, rule.delayMs());
+            }
+        }
+        return TimeUnit.MILLISECONDS.toNanos(longestMs);
+    }
+}

@@ -1,0 +1,91 @@
+package io.regent.lab.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.regent.cli.node.RegentJvm;
+import io.regent.lab.node.SlowDisks.Operation;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SlowDisksTest {
+    @TempDir
+    private Path directory;
+
+    private Process writer;
+
+    /** Changes a file of the directory {@code data} in each way, and creates a file with the name of each finished step. */
+    static final class Writer {
+        private Writer() {}
+
+        public static void main(String[] arguments) throws IOException {
+            Path home = Path.of(arguments[0]);
+            Files.writeString(home.resolve("data-2/file"), "elsewhere");
+            Files.createFile(home.resolve("started"));
+            try (FileOutputStream stream =
+                            new FileOutputStream(home.resolve("data/stream").toFile());
+                    RandomAccessFile file =
+                            new RandomAccessFile(home.resolve("data/channel").toFile(), "rw")) {
+                stream.write(1);
+                Files.createFile(home.resolve("stream"));
+                file.getChannel().write(ByteBuffer.allocate(1));
+                Files.createFile(home.resolve("channel"));
+                stream.getChannel().force(false);
+                Files.createFile(home.resolve("sync"));
+            }
+        }
+    }
+
+    @AfterEach
+    void endTheWriter() {
+        writer.destroyForcibly();
+    }
+
+    @Test
+    void eachOperationWaitsUntilItsDirectoryIsRestored() throws Exception {
+        Path data = Files.createDirectory(directory.resolve("data"));
+        Files.createDirectory(directory.resolve("data-2"));
+        SlowDisks disks = new SlowDisks(directory);
+        disks.delay(data, Pattern.compile("^stream$"), Set.of(Operation.WRITE), SlowDisks.STALL_MS);
+        disks.delay(directory, Pattern.compile("^data/channel$"), Set.of(Operation.WRITE), 1_000);
+        disks.delay(directory, Set.of(Operation.SYNC), SlowDisks.STALL_MS);
+        writer = new ProcessBuilder(
+                        RegentJvm.currentJava(),
+                        disks.jvmOption(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Writer.class.getName(),
+                        directory.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("output").toFile())
+                .start();
+
+        staysBetween("started", "stream");
+        disks.restore(data);
+        staysBetween("stream", "channel");
+        staysBetween("channel", "sync");
+        disks.restore(directory);
+
+        assertThat(writer.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(directory.resolve("sync")).exists();
+    }
+
+    private void staysBetween(String done, String next) throws InterruptedException {
+        await().atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> Files.exists(directory.resolve(done)));
+        assertThat(writer.waitFor(200, TimeUnit.MILLISECONDS)).isFalse();
+        assertThat(directory.resolve(next)).doesNotExist();
+    }
+}

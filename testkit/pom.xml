@@ -75,7 +75,7 @@
               <goal>unpack-dependencies</goal>
             </goals>
             <configuration>
-              <excludes>**/module-info.class,META-INF/versions/**,META-INF/maven/**,META-INF/MANIFEST.MF,LICENSE*,NOTICE*,META-INF/*LICENSE*,META-INF/*NOTICE*</excludes>
+              <excludes>**/module-info.class,META-INF/versions/**,META-INF/maven/**,META-INF/MANIFEST.MF,LICENSE*,NOTICE*,META-INF/*LICENSE*,META-INF/*NOTICE*,META-INF/services/java.net.spi.*</excludes>
               <outputDirectory>${project.build.outputDirectory}/META-INF/regent-libraries</outputDirectory>
             </configuration>
           </execution>

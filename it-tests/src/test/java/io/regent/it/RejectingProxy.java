@@ -24,7 +24,7 @@ final class RejectingProxy implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 16_384;
 
-    private final int port = TestPorts.next();
+    private final InetSocketAddress address;
     private final int target;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private ServerSocket listening;
@@ -42,19 +42,25 @@ final class RejectingProxy implements AutoCloseable {
 
     /** @param target the port of the server, on this machine */
     RejectingProxy(int target) throws IOException {
+        this("127.0.0.1", TestPorts.next(), target);
+    }
+
+    /** @param loopback the literal address to listen on, such as 127.0.0.2 */
+    RejectingProxy(String loopback, int port, int target) throws IOException {
+        this.address = new InetSocketAddress(loopback, port);
         this.target = target;
         accept();
     }
 
     int port() {
-        return port;
+        return address.getPort();
     }
 
     /** Accepts connections again. */
     synchronized void accept() throws IOException {
         ServerSocket opened = new ServerSocket();
         opened.setReuseAddress(true);
-        opened.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        opened.bind(address);
         listening = opened;
         start(() -> serve(opened));
     }

@@ -1,13 +1,16 @@
 package io.regent.broker.client;
 
+import com.google.common.net.InetAddresses;
 import io.regent.broker.protocol.RawRequest;
 import io.regent.common.ExceptionText;
 import io.regent.common.MonotonicTime;
+import io.regent.common.net.Route;
 import io.regent.controller.transport.Handshake;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.KafkaException;
@@ -57,12 +60,10 @@ public final class BlockingSender implements AutoCloseable {
 
         private long usedMs;
 
-        /**
-         * The number of consecutive failed connection attempts. The next field counts those that failed in TLS or the
-         * login.
-         */
-        private int failures;
+        /** The address of the connection or of the last attempt; empty if the host name was not resolved. */
+        private Optional<Route> route = Optional.empty();
 
+        /** The number of consecutive connection attempts that failed in TLS or the login. */
         private int rejections;
 
         /** The end of the back-off, until which requests fail with {@link #lastFailure}. */
@@ -76,6 +77,15 @@ public final class BlockingSender implements AutoCloseable {
 
         boolean isAt(Node other) {
             return node.port() == other.port() && node.host().equals(other.host());
+        }
+
+        /** Names the address that was tried, unless the host is that address. */
+        @Override
+        public String toString() {
+            return node
+                    + route.filter(tried -> !InetAddresses.isInetAddress(node.host()))
+                            .map(tried -> " at " + tried)
+                            .orElse("");
         }
 
         void disconnect() {
@@ -99,7 +109,7 @@ public final class BlockingSender implements AutoCloseable {
      * @param timeoutMs how long a request may last without a byte being sent or received
      */
     public BlockingSender(String name, OutgoingSecurity security, int timeoutMs, Time time) {
-        this(name, security, timeoutMs, SocketSettings.within(timeoutMs), time);
+        this(name, security, timeoutMs, SocketSettings.DEFAULT, time);
     }
 
     public BlockingSender(String name, OutgoingSecurity security, int timeoutMs, SocketSettings sockets, Time source) {
@@ -184,27 +194,38 @@ public final class BlockingSender implements AutoCloseable {
         }
         try {
             if (peer.connection == null) {
-                peer.connection =
-                        new BrokerConnection(name, SocketLink.connect(peer.node, sockets, peer.failures, waiter));
-                peer.connection.handshake(peer.node, security);
-                peer.failures = 0;
-                peer.rejections = 0;
+                open(peer);
             } else {
                 peer.connection.renewLoginIfDue();
             }
             return peer.connection;
         } catch (SSLException | AuthenticationException e) {
             IOException failure = failed(peer, e, "failed");
-            peer.failures++;
             peer.retryMs = time.milliseconds() + Handshake.BACKOFF.backoff(peer.rejections++);
             throw failure;
         } catch (IOException | KafkaException e) {
-            peer.failures += e instanceof AbandonedException ? 0 : 1;
             throw failed(peer, e, "failed");
         } catch (RuntimeException | Error e) {
             peer.disconnect();
             throw e;
         }
+    }
+
+    private void open(Peer peer) throws IOException {
+        peer.route = Optional.empty();
+        Route route = waiter.await(sockets.resolver().route(peer.node.host(), peer.node.port()));
+        peer.route = Optional.of(route);
+        try {
+            peer.connection =
+                    new BrokerConnection(name, SocketLink.connect(route, sockets, security.setupTimeouts(), waiter));
+            peer.connection.handshake(peer.node, security);
+        } catch (IOException | KafkaException e) {
+            if (!(e instanceof AbandonedException)) {
+                route.failed();
+            }
+            throw e;
+        }
+        peer.rejections = 0;
     }
 
     /** Closes the connection, and starts the back-off unless the caller gave up. */
@@ -213,7 +234,7 @@ public final class BlockingSender implements AutoCloseable {
         if (cause instanceof AbandonedException abandoned) {
             return abandoned;
         }
-        peer.lastFailure = "Connection to " + peer.node + " " + what + ": " + ExceptionText.ofRootCause(cause);
+        peer.lastFailure = "Connection to " + peer + " " + what + ": " + ExceptionText.ofRootCause(cause);
         peer.retryMs = time.milliseconds() + sockets.reconnectBackoffMs();
         return new IOException(peer.lastFailure, cause);
     }

@@ -4,6 +4,7 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.security.sasl.ListenerValues;
 import io.regent.broker.security.sasl.SaslClients;
 import io.regent.broker.security.tls.TlsContext;
+import io.regent.common.net.SetupTimeouts;
 import io.regent.controller.transport.ConnectionSecurity;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -12,9 +13,11 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
+import org.apache.kafka.server.config.ReplicationConfigs;
+import org.apache.kafka.server.config.ServerConfigs;
 
 /**
- * How this node connects to brokers: a listener, its security protocol, and the stores and the login for it. A node has
+ * How this node connects to brokers: a listener, its security protocol, the stores, the login and the timeouts. A node has
  * one instance for the inter-broker listener and another for the control plane listener, if any. All its connections
  * share them. Any thread.
  */
@@ -25,24 +28,32 @@ public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable
 
     private final Optional<TlsContext> tls;
     private final Optional<String> principal;
+    private final SetupTimeouts setupTimeouts;
 
     private OutgoingSecurity(
             ListenerName listener,
             SecurityProtocol protocol,
             Optional<TlsContext> tls,
             Optional<SaslClients> logins,
-            Optional<String> principal) {
+            Optional<String> principal,
+            SetupTimeouts setupTimeouts) {
         this.listener = listener;
         this.protocol = protocol;
 
         this.tls = tls;
         this.logins = logins;
         this.principal = principal;
+        this.setupTimeouts = setupTimeouts;
     }
 
     public static OutgoingSecurity plaintext(ListenerName listener) {
         return new OutgoingSecurity(
-                listener, SecurityProtocol.PLAINTEXT, Optional.empty(), Optional.empty(), Optional.empty());
+                listener,
+                SecurityProtocol.PLAINTEXT,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                SetupTimeouts.DEFAULT);
     }
 
     /** As {@link #of(BrokerConfig, ListenerName)}, for the inter-broker listener. */
@@ -63,7 +74,8 @@ public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable
                     protocol,
                     Optional.empty(),
                     Optional.empty(),
-                    principal(config, listener, Optional.of(KafkaPrincipal.ANONYMOUS.getName())));
+                    principal(config, listener, Optional.of(KafkaPrincipal.ANONYMOUS.getName())),
+                    setupTimeoutsOf(config));
         }
         String mechanism = config.getString(BrokerSecurityConfigs.SASL_MECHANISM_INTER_BROKER_PROTOCOL_CONFIG);
 
@@ -74,7 +86,37 @@ public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable
                 ? Optional.empty()
                 : Optional.of(new SaslClients(config, listener, mechanism));
         return new OutgoingSecurity(
-                listener, protocol, tls, logins, principal(config, listener, logins.flatMap(SaslClients::user)));
+                listener,
+                protocol,
+                tls,
+                logins,
+                principal(config, listener, logins.flatMap(SaslClients::user)),
+                setupTimeoutsOf(config));
+    }
+
+    /** Kafka's keys apply if they are set. The first of them also raises the limit to Kafka's default. */
+    private static SetupTimeouts setupTimeoutsOf(BrokerConfig config) {
+        String first = ServerConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG;
+        String max = ServerConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG;
+        long firstMs = timeoutMs(config, first);
+        long maxMs = timeoutMs(config, max);
+        if (config.originals().containsKey(first)) {
+            return new SetupTimeouts(firstMs, maxMs);
+        }
+        return config.originals().containsKey(max)
+                ? new SetupTimeouts(SetupTimeouts.DEFAULT.firstMs(), maxMs)
+                : SetupTimeouts.DEFAULT;
+    }
+
+    /** A setup timeout of 0 would fail every connection, so the followers' request timeout applies instead. */
+    private static long timeoutMs(BrokerConfig config, String key) {
+        long timeoutMs = config.getLong(key);
+        return timeoutMs > 0 ? timeoutMs : config.getInt(ReplicationConfigs.REPLICA_SOCKET_TIMEOUT_MS_CONFIG);
+    }
+
+    @Override
+    public SetupTimeouts setupTimeouts() {
+        return setupTimeouts;
     }
 
     /**

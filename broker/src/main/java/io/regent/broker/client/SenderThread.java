@@ -38,7 +38,7 @@ final class SenderThread {
     private volatile boolean stopped;
 
     private SenderThread(String name, int broker, OutgoingSecurity security, int timeoutMs) {
-        SocketSettings sockets = SocketSettings.within(timeoutMs, RECONNECT_BACKOFF_MS);
+        SocketSettings sockets = SocketSettings.withBackoff(RECONNECT_BACKOFF_MS);
         this.sender = new BlockingSender(name, security, timeoutMs, sockets, Time.SYSTEM);
         this.thread = Thread.ofPlatform().daemon().name(name + "-to-" + broker).unstarted(this::run);
     }

@@ -1,18 +1,15 @@
 package io.regent.broker.client;
 
+import io.regent.common.net.Route;
+import io.regent.common.net.SetupTimeouts;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
-import java.util.Arrays;
-import java.util.List;
 import javax.net.ssl.SSLEngine;
-import org.apache.kafka.common.Node;
 
 /** A TCP connection. */
 final class SocketLink implements Link {
@@ -23,15 +20,14 @@ final class SocketLink implements Link {
     /** Whether the last read left room in its buffer, so that another one is of no use before a wait. */
     private boolean drained = true;
 
-    private SocketLink(SocketChannel channel, Waiter waiter) throws IOException {
+    private SocketLink(SocketChannel channel, Route route, Waiter waiter) throws IOException {
         this.channel = channel;
-        this.key = waiter.register(channel);
+        this.key = waiter.register(channel, route);
         this.waiter = waiter;
     }
 
-    /** @param failures of the attempts just before: each gives the next address of the host its turn, and more time */
-    static SocketLink connect(Node node, SocketSettings settings, int failures, Waiter waiter) throws IOException {
-        InetSocketAddress address = new InetSocketAddress(resolve(node.host(), failures), node.port());
+    static SocketLink connect(Route route, SocketSettings settings, SetupTimeouts timeouts, Waiter waiter)
+            throws IOException {
         SocketChannel channel = SocketChannel.open();
         try {
             channel.configureBlocking(false);
@@ -40,14 +36,10 @@ final class SocketLink implements Link {
             if (settings.receiveBufferBytes() > 0) {
                 channel.setOption(StandardSocketOptions.SO_RCVBUF, settings.receiveBufferBytes());
             }
-            SocketLink link = new SocketLink(channel, waiter);
-            long timeoutMs = settings.setupTimeoutMsAfter(failures);
-            channel.connect(address);
-            while (!channel.finishConnect()) {
-                if (!waiter.await(link.key, SelectionKey.OP_CONNECT, timeoutMs)) {
-                    throw new SocketTimeoutException("not accepted within " + timeoutMs + " ms");
-                }
-            }
+            SocketLink link = new SocketLink(channel, route, waiter);
+            channel.connect(route.address());
+            link.awaitAcceptance(route, route.timeoutMs(timeouts));
+            route.connected();
             return link;
         } catch (IOException | RuntimeException | Error e) {
             waiter.release(channel);
@@ -55,12 +47,18 @@ final class SocketLink implements Link {
         }
     }
 
-    /** Like Kafka's clients, it uses only addresses of the family that the resolver prefers. */
-    private static InetAddress resolve(String host, int turn) throws IOException {
-        InetAddress[] all = InetAddress.getAllByName(host);
-        List<InetAddress> preferred =
-                Arrays.stream(all).filter(all[0].getClass()::isInstance).toList();
-        return preferred.get(Math.floorMod(turn, preferred.size()));
+    private void awaitAcceptance(Route route, long timeoutMs) throws IOException {
+        long leftMs = timeoutMs;
+        while (!channel.finishConnect()) {
+            if (leftMs <= 0) {
+                route.timedOut();
+                throw new SocketTimeoutException("not accepted within " + timeoutMs + " ms");
+            }
+            if (!waiter.await(key, SelectionKey.OP_CONNECT, Math.min(leftMs, Route.CHECK_MS))) {
+                Waiter.requireCurrent(route);
+                leftMs -= Route.CHECK_MS;
+            }
+        }
     }
 
     @Override

@@ -2,12 +2,15 @@ package io.regent.broker.client;
 
 import io.regent.broker.client.BlockingSender.AbandonedException;
 import io.regent.broker.client.BlockingSender.Interruption;
+import io.regent.common.net.Route;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.utils.Time;
@@ -15,6 +18,12 @@ import org.apache.kafka.common.utils.Utils;
 
 /** Waits for the sockets of one sender, within the limits of its present request. Other threads may only call {@link #wakeup}. */
 final class Waiter implements AutoCloseable {
+    /**
+     * How long a connection may be silent before its host's name is looked up again. A host that vanishes closes no
+     * connection, and its broker may be back at another address.
+     */
+    private static final long SILENCE_MS = 2_000;
+
     private final Selector selector;
     private final Time time;
     private final int timeoutMs;
@@ -65,12 +74,42 @@ final class Waiter implements AutoCloseable {
         return receiving;
     }
 
-    SelectionKey register(SocketChannel channel) throws IOException {
-        return channel.register(selector, 0);
+    SelectionKey register(SocketChannel channel, Route route) throws IOException {
+        return channel.register(selector, 0, route);
+    }
+
+    /** Waits for the look-up of a host name. */
+    Route await(CompletableFuture<Route> lookUp) throws IOException {
+        if (!lookUp.isDone()) {
+            unwatch();
+            var unused = lookUp.whenComplete((route, failure) -> wakeup());
+        }
+        while (!lookUp.isDone()) {
+            selector.select(ready -> {}, remainingMs(time.milliseconds()));
+        }
+        try {
+            return lookUp.join();
+        } catch (CompletionException e) {
+            throw new IOException(e.getCause());
+        }
     }
 
     void await(SelectionKey key, int operation) throws IOException {
-        var unused = await(key, operation, Long.MAX_VALUE);
+        while (!await(key, operation, SILENCE_MS)) {
+            requireCurrent((Route) key.attachment());
+        }
+    }
+
+    static void requireCurrent(Route route) throws SocketTimeoutException {
+        if (route.isObsolete()) {
+            throw new SocketTimeoutException("no response, and the host has another address now");
+        }
+    }
+
+    private void unwatch() {
+        if (watched != null && watched.isValid()) {
+            watched.interestOps(0);
+        }
     }
 
     /**
@@ -78,8 +117,8 @@ final class Waiter implements AutoCloseable {
      * @throws IOException when the request has timed out or is abandoned
      */
     boolean await(SelectionKey key, int operation, long maxWaitMs) throws IOException {
-        if (watched != null && !watched.equals(key) && watched.isValid()) {
-            watched.interestOps(0);
+        if (!key.equals(watched)) {
+            unwatch();
         }
         watched = key.interestOps(operation);
         long startMs = time.milliseconds();

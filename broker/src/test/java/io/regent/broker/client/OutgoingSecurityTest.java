@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.security.TestCertificates;
+import io.regent.common.net.HostResolver;
 import io.regent.controller.detect.HeartbeatTimeouts;
 import io.regent.controller.detect.SocketPeerWatch;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.HostResolver;
 import io.regent.controller.transport.Obstacle;
 import io.regent.local.LocalAuthority;
 import io.regent.local.LocalAuthority.Identity;

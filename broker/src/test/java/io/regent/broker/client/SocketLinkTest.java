@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.log.FakeTime;
+import io.regent.common.net.HostResolver;
+import io.regent.common.net.Route;
+import io.regent.common.net.SetupTimeouts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -29,7 +32,9 @@ class SocketLinkTest {
                         return 1;
                     },
                     0);
-            try (SocketLink link = SocketLink.connect(node, SocketSettings.within(TIMEOUT_MS), 0, waiter);
+            Route route = HostResolver.SYSTEM.route(node.host(), node.port()).join();
+            try (SocketLink link =
+                            SocketLink.connect(route, SocketSettings.DEFAULT, SetupTimeouts.fixed(TIMEOUT_MS), waiter);
                     Socket peer = server.accept()) {
                 peer.setTcpNoDelay(true);
                 ByteBuffer received = ByteBuffer.allocate(10);

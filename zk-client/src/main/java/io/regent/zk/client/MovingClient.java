@@ -32,9 +32,9 @@ class MovingClient extends ZooKeeper {
         servers.attach(ClientInternals.of(cnxn), () -> Refusals.wasLoginRejected(this));
     }
 
-    /** Starts a {@link ServerMonitor}, if there is another server to move to. */
+    /** Starts a {@link ServerMonitor}, if there may be another server to move to. */
     final void monitorServers(ZkSecurity security, boolean leavesEstablished) {
-        if (servers().size() > 1) {
+        if (servers().mayHaveSeveral()) {
             Thread.ofPlatform()
                     .daemon()
                     .name("zookeeper-monitor")

@@ -2,6 +2,7 @@ package io.regent.zk.client;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,17 @@ final class ServerEvidence {
     }
 
     ServerEvidence(List<InetSocketAddress> all) {
-        all.forEach(address -> servers.put(address, new Server()));
+        update(all);
+    }
+
+    /** Follows a change of the servers' addresses. Later results of queries to a former address are ignored. */
+    void update(Collection<InetSocketAddress> all) {
+        servers.keySet().retainAll(all);
+        all.forEach(address -> servers.putIfAbsent(address, new Server()));
+    }
+
+    private Server server(InetSocketAddress address) {
+        return servers.getOrDefault(address, new Server());
     }
 
     /**
@@ -97,7 +108,7 @@ final class ServerEvidence {
 
     /** @param zxid the last transaction that the server has applied; empty if the server does not report it */
     void responded(InetSocketAddress address, OptionalLong zxid) {
-        Server server = servers.get(address);
+        Server server = server(address);
         server.stuck = server.behind && zxid.equals(server.zxid);
         server.zxid = zxid;
         server.responded = true;
@@ -112,12 +123,12 @@ final class ServerEvidence {
      */
     void refused(InetSocketAddress address) {
         responded(address, OptionalLong.empty());
-        servers.get(address).responded = false;
+        server(address).responded = false;
     }
 
     /** Records that the query has timed out, or that there is no route to the server. */
     void unreachable(InetSocketAddress address) {
-        servers.get(address).queried = false;
+        server(address).queried = false;
     }
 
     Set<InetSocketAddress> silent() {

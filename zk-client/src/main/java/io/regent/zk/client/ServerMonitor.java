@@ -7,6 +7,8 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -56,12 +58,15 @@ final class ServerMonitor implements Runnable {
     private final Servers servers;
     private final ZkSecurity security;
     private final boolean leavesEstablished;
-    private final AttemptLimit tlsQueries;
     private final MoveLimit moves = new MoveLimit();
     /** What other threads have found since the last tick: at most one entry for each heartbeat and query. */
     private final Queue<Runnable> outcomes = new ConcurrentLinkedQueue<>();
 
     private volatile Optional<SSLContext> tlsContext = Optional.empty();
+
+    private AttemptLimit tlsQueries;
+    /** The number of servers for which {@link #tlsQueries} was made. */
+    private int limitedServers;
 
     private ServerEvidence evidence;
     private Optional<Connection> previous = Optional.empty();
@@ -75,7 +80,6 @@ final class ServerMonitor implements Runnable {
         this.servers = servers;
         this.security = security;
         this.leavesEstablished = leavesEstablished;
-        this.tlsQueries = new AttemptLimit(MAX_TLS_QUERIES * servers.size(), TLS_QUERIES_WINDOW_MS);
         this.evidence = new ServerEvidence(servers.all());
     }
 
@@ -103,12 +107,25 @@ final class ServerMonitor implements Runnable {
             endWait();
         }
         if (!established || heartbeatInFlight) {
+            followAddresses(current);
             boolean mayQuery = ++waitedTicks > LONG_WAIT_TICKS || tlsQueries.waitMs(Time.SYSTEM.hiResClockMs()) == 0;
             evidence.tick(stalled && mayQuery).forEach(this::query);
             servers.skip(evidence.silent());
-            current.ifPresent(this::leaveIfFailed);
+            current.ifPresent(connection -> leaveIfFailed(connection, stalled));
         } else if (leavesEstablished) {
             sendHeartbeat();
+        }
+    }
+
+    /** The server of the current connection is judged even if its name no longer lists it. */
+    private void followAddresses(Optional<Connection> current) {
+        servers.refresh();
+        List<InetSocketAddress> all = new ArrayList<>(servers.all());
+        current.ifPresent(connection -> all.add(connection.server()));
+        evidence.update(all);
+        if (limitedServers < servers.size()) {
+            limitedServers = servers.size();
+            tlsQueries = new AttemptLimit(MAX_TLS_QUERIES * limitedServers, TLS_QUERIES_WINDOW_MS);
         }
     }
 
@@ -168,14 +185,16 @@ final class ServerMonitor implements Runnable {
         return context;
     }
 
-    private void leaveIfFailed(Connection connection) {
+    private void leaveIfFailed(Connection connection, boolean stalled) {
         InetSocketAddress server = connection.server();
-        Optional<String> reason = evidence.reasonToLeave(server);
+        boolean isObsolete = stalled && !connection.established() && servers.hasReplaced(server);
+        Optional<String> reason = isObsolete
+                ? Optional.of("does not respond, and its name has another address now")
+                : evidence.reasonToLeave(server);
         if (reason.isPresent() && moves.tryLeave(connection, Time.SYSTEM.hiResClockMs())) {
             LOG.warn(
-                    "ZooKeeper server {}:{} {}; moving session 0x{} to another server",
-                    server.getHostString(),
-                    server.getPort(),
+                    "ZooKeeper server {} {}; moving session 0x{} to another server",
+                    Servers.describe(server),
                     reason.get(),
                     Long.toHexString(client.getSessionId()));
             servers.leave(connection);

@@ -52,11 +52,11 @@ public final class ServerStatus {
         return send("srvr", host, port, tls, timeoutMs);
     }
 
-    /** As {@link #read}, for a caller that queries often and keeps its TLS context. */
+    /** As {@link #read}, for a caller that queries often and keeps its TLS context. The server's address must be resolved. */
     static String readWith(TlsContexts contexts, InetSocketAddress server, ZkSecurity security, int timeoutMs)
             throws IOException {
         Optional<ZkSecurity> tls = Optional.of(security).filter(ZkSecurity::hasTls);
-        return send("srvr", server.getHostString(), server.getPort(), tls, contexts, timeoutMs);
+        return send("srvr", server, tls, contexts, timeoutMs);
     }
 
     /** Provides the context of a TLS connection. */
@@ -66,17 +66,18 @@ public final class ServerStatus {
 
     private static String send(String word, String host, int port, Optional<ZkSecurity> tls, int timeoutMs)
             throws IOException {
-        return send(word, host, port, tls, ClientConfig::tlsContext, timeoutMs);
+        return send(word, new InetSocketAddress(host, port), tls, ClientConfig::tlsContext, timeoutMs);
     }
 
     private static String send(
-            String word, String host, int port, Optional<ZkSecurity> tls, TlsContexts contexts, int timeoutMs)
+            String word, InetSocketAddress server, Optional<ZkSecurity> tls, TlsContexts contexts, int timeoutMs)
             throws IOException {
         try (Socket plain = new SocketWithoutWriteErrors()) {
             plain.setSoTimeout(timeoutMs);
             plain.setTcpNoDelay(true);
-            plain.connect(new InetSocketAddress(host, port), timeoutMs);
-            try (Socket socket = tls.isPresent() ? withTls(plain, host, tls.get(), contexts) : plain) {
+            plain.connect(server, timeoutMs);
+            try (Socket socket =
+                    tls.isPresent() ? withTls(plain, server.getHostString(), tls.get(), contexts) : plain) {
                 socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
                 return new String(socket.getInputStream().readNBytes(MAX_REPLY_BYTES), StandardCharsets.US_ASCII);
             }

@@ -1,6 +1,7 @@
 package io.regent.zk.client;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.regent.common.net.HostResolver;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,15 +11,17 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.utils.Time;
 import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.HostProvider;
-import org.apache.zookeeper.client.StaticHostProvider;
 
 /**
  * Decides which server of a connect string a client tries next, and when. The servers take turns in a random order, so
- * the one that has just failed is tried last. Silent servers are left out.
+ * the one that has just failed is tried last. Silent servers are left out. Each address of a name counts as a server,
+ * and the names are looked up again before each attempt.
  *
  * <p>A server older than 3.6 closes the connection when it gets a request that it does not know. The client then
  * returns to the same server, and avoids such requests. It avoids them only on that connection, because the next
@@ -46,13 +49,24 @@ final class Servers implements HostProvider {
     /** A connection that ends sooner than this counts as a failed attempt. */
     private static final long STABLE_MS = 1_000;
 
+    /** How long an attempt waits for look-ups while some server has an address. A later result serves the next attempt. */
+    private static final long LOOK_UP_MS = 250;
+
+    /** How long an attempt waits for look-ups while no server has an address. */
+    private static final long FIRST_LOOK_UP_MS = 5_000;
+
     /** One connection, from the start of the attempt to its end. */
     record Connection(long number, InetSocketAddress server, boolean established) {}
 
-    /** The servers as the connect string names them, the least recently tried one first. */
-    private final List<InetSocketAddress> order;
+    /** The hosts and ports of the connect string, unresolved. */
+    private final List<InetSocketAddress> names;
 
-    private final int connectTimeoutMs;
+    /** The addresses of these names, the least recently tried one first. */
+    private final List<InetSocketAddress> order = new ArrayList<>();
+
+    private final HostResolver resolver;
+    private final Optional<InetSocketAddress> avoided;
+    private final int sessionTimeoutMs;
     private Optional<ClientInternals> internals = Optional.empty();
     private BooleanSupplier loginRejected = () -> false;
     private Set<InetSocketAddress> silent = Set.of();
@@ -65,18 +79,41 @@ final class Servers implements HostProvider {
     private long attempts;
     private int failures;
     private long attemptedMs;
-    /** The address of the last attempt. A name may have several. Send thread only. */
-    private InetSocketAddress resolved;
 
     /** @param avoided a server that is tried last */
     Servers(String connect, int sessionTimeoutMs, Optional<InetSocketAddress> avoided) {
-        order = new ArrayList<>(new LinkedHashSet<>(new ConnectStringParser(connect).getServerAddresses()));
-        if (order.isEmpty()) {
+        this(connect, sessionTimeoutMs, avoided, HostResolver.SYSTEM);
+    }
+
+    Servers(String connect, int sessionTimeoutMs, Optional<InetSocketAddress> avoided, HostResolver resolver) {
+        names = List.copyOf(new LinkedHashSet<>(new ConnectStringParser(connect).getServerAddresses()));
+        if (names.isEmpty()) {
             throw new IllegalArgumentException("the connect string names no server: " + connect);
         }
-        Collections.shuffle(order);
-        avoided.ifPresent(this::putLast);
-        connectTimeoutMs = sessionTimeoutMs / order.size();
+        this.resolver = resolver;
+        this.avoided = avoided;
+        this.sessionTimeoutMs = sessionTimeoutMs;
+        refresh();
+    }
+
+    /** Whether there is, or may come to be, another server to move to. */
+    boolean mayHaveSeveral() {
+        return names.size() > 1 || !HostResolver.isFixed(names.getFirst().getHostString());
+    }
+
+    /** Takes over what the look-ups have found so far, and starts further ones. A new address is tried first. Does not block. */
+    synchronized void refresh() {
+        Set<InetSocketAddress> found = new LinkedHashSet<>();
+        for (InetSocketAddress name : names) {
+            resolver.known(name.getHostString())
+                    .forEach(address -> found.add(new InetSocketAddress(address, name.getPort())));
+        }
+        order.retainAll(found);
+        List<InetSocketAddress> added = new ArrayList<>(found);
+        added.removeAll(order);
+        Collections.shuffle(added);
+        order.addAll(0, added);
+        avoided.filter(added::contains).ifPresent(this::putLast);
     }
 
     /** Connects this provider to its client. The client may already have made its first attempt by then. */
@@ -87,6 +124,18 @@ final class Servers implements HostProvider {
 
     synchronized List<InetSocketAddress> all() {
         return List.copyOf(order);
+    }
+
+    /** Whether the names now lead to other addresses only. */
+    synchronized boolean hasReplaced(InetSocketAddress server) {
+        return !order.isEmpty() && !order.contains(server);
+    }
+
+    /** The server's host and port for a message, with its address if the host is a name. */
+    static String describe(InetSocketAddress server) {
+        String host = server.getHostString();
+        String address = server.isUnresolved() ? host : server.getAddress().getHostAddress();
+        return host + ":" + server.getPort() + (address.equals(host) ? "" : " (" + address + ")");
     }
 
     /** The current connection or attempt to connect; empty between two attempts. */
@@ -132,15 +181,22 @@ final class Servers implements HostProvider {
     @Override
     public InetSocketAddress next(long spinDelay) {
         Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(endAttempt()));
-        InetSocketAddress server = beginAttempt();
-        if (!isOld() || !isResolved(server)) {
-            resolved = new StaticHostProvider(List.of(server)).next(0);
+        CompletableFuture<Void> lookUps = CompletableFuture.allOf(names.stream()
+                .map(name -> resolver.resolve(name.getHostString()))
+                .toArray(CompletableFuture<?>[]::new));
+        refreshAfter(lookUps, LOOK_UP_MS);
+        if (all().isEmpty()) {
+            refreshAfter(lookUps, FIRST_LOOK_UP_MS);
         }
-        return resolved;
+        return beginAttempt();
     }
 
-    private boolean isResolved(InetSocketAddress server) {
-        return resolved.getHostString().equals(server.getHostString()) && resolved.getPort() == server.getPort();
+    private void refreshAfter(CompletableFuture<Void> lookUps, long timeoutMs) {
+        // A name without an address is left out.
+        lookUps.exceptionally(failure -> null)
+                .completeOnTimeout(null, timeoutMs, TimeUnit.MILLISECONDS)
+                .join();
+        refresh();
     }
 
     /** Returns the pause before the next attempt, in milliseconds. */
@@ -155,20 +211,21 @@ final class Servers implements HostProvider {
         // to see.
         return loginRejected.getAsBoolean()
                 ? SLOW_INTERVAL_MS
-                : Math.max(CLOSING_MS, intervalMs(failures, order.size()) - lastedMs);
+                : Math.max(CLOSING_MS, intervalMs(failures, size()) - lastedMs);
     }
 
+    /** If no name has an address, the client gets a name, and reports that it cannot resolve it. */
     private synchronized InetSocketAddress beginAttempt() {
         InetSocketAddress server = old.orElseGet(() -> order.stream()
                 .filter(candidate -> !silent.contains(candidate))
                 .findFirst()
-                .orElse(order.getFirst()));
+                .orElse(order.isEmpty() ? names.get(Math.floorMod(attempts, names.size())) : order.getFirst()));
         isBackAtOld = old.isPresent();
         old = Optional.empty();
         putLast(server);
         current = Optional.of(new Connection(++attempts, server, false));
         attemptedMs = Time.SYSTEM.hiResClockMs();
-        internals.ifPresent(client -> client.prepareAttempt(connectTimeoutMs));
+        internals.ifPresent(client -> client.prepareAttempt(sessionTimeoutMs / size()));
         return server;
     }
 
@@ -187,7 +244,7 @@ final class Servers implements HostProvider {
 
     @Override
     public synchronized int size() {
-        return order.size();
+        return Math.max(names.size(), order.size());
     }
 
     @Override

@@ -1,17 +1,23 @@
 package io.regent.zk.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.regent.common.net.HostResolver;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ServersTest {
 
-    private static final InetSocketAddress FIRST = InetSocketAddress.createUnresolved("127.0.0.1", 1);
+    private static final InetSocketAddress FIRST = new InetSocketAddress("127.0.0.1", 1);
 
     private final Servers servers =
             new Servers("127.0.0.1:1,127.0.0.1:2,127.0.0.1:3/chroot", 18_000, Optional.of(FIRST));
@@ -49,6 +55,47 @@ class ServersTest {
         assertThat(servers.isOld()).isTrue();
         assertThat(nextPorts(1)).doesNotContain(old);
         assertThat(servers.isOld()).isFalse();
+    }
+
+    /** Servers behind the name {@code zk}, whose addresses end with the numbers that the list has at the time. */
+    private static Servers named(String connect, List<Integer> lastBytes) {
+        return new Servers(connect, 18_000, Optional.empty(), new HostResolver(host -> {
+            List<InetAddress> addresses = new ArrayList<>();
+            for (int last : lastBytes) {
+                addresses.add(InetAddress.getByAddress(host, new byte[] {127, 0, 0, (byte) last}));
+            }
+            if (addresses.isEmpty() || !host.equals("zk")) {
+                throw new UnknownHostException(host);
+            }
+            return addresses;
+        }));
+    }
+
+    @Test
+    void eachAddressOfANameIsAServerAndKeepsTheName() {
+        Servers named = named("zk:1", List.of(2, 3, 4));
+        assertThat(Stream.generate(() -> Servers.describe(named.next(0))).limit(3))
+                .containsExactlyInAnyOrder("zk:1 (127.0.0.2)", "zk:1 (127.0.0.3)", "zk:1 (127.0.0.4)");
+        assertThat(named.size()).isEqualTo(3);
+        assertThat(named.mayHaveSeveral()).isTrue();
+    }
+
+    @Test
+    void aNewAddressReplacesTheOldOne() {
+        List<Integer> addresses = new CopyOnWriteArrayList<>(List.of(2));
+        Servers named = named("zk:1", addresses);
+        InetSocketAddress old = named.next(0);
+        assertThat(named.hasReplaced(old)).isFalse();
+        addresses.set(0, 3);
+        await().until(() -> Servers.describe(named.next(0)).equals("zk:1 (127.0.0.3)"));
+        assertThat(named.hasReplaced(old)).isTrue();
+    }
+
+    @Test
+    void aNameWithoutAnAddressIsLeftOutUnlessNoneHasOne() {
+        Servers named = named("zk:1,missing:2", List.of(2));
+        assertThat(Stream.generate(() -> named.next(0).getPort()).limit(3)).containsOnly(1);
+        assertThat(named("zk:1", List.of()).next(0)).isEqualTo(InetSocketAddress.createUnresolved("zk", 1));
     }
 
     @Test

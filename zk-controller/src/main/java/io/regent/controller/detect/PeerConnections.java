@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.regent.common.net.Route;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.transport.Connector;
 import io.regent.controller.transport.Handshake;
@@ -78,6 +79,14 @@ final class PeerConnections {
 
     private SocketEvidence evidence = SocketEvidence.none(SocketPeerWatch.nowMs());
     private Optional<Future<?>> nextAttempt = Optional.empty();
+
+    /**
+     * The route of the last connection, until it fails. The second connection and the proof of a death use it, so that
+     * they concern the same process and wait for no look-up.
+     */
+    private Optional<Route> route = Optional.empty();
+
+    private String addressNote = "";
     private boolean connecting;
     private int shortLived;
 
@@ -187,6 +196,11 @@ final class PeerConnections {
         return heartbeat.map(each -> each.connectionState(nowMs)).orElse(PeerWatch.ConnectionState.CONNECTED);
     }
 
+    /** The peer's host and port, with the address that was tried last. */
+    String address() {
+        return endpoint.host() + ":" + endpoint.port() + addressNote;
+    }
+
     BrokerRegistration peer() {
         return peer;
     }
@@ -204,15 +218,17 @@ final class PeerConnections {
             return;
         }
         connecting = true;
-        ChannelFuture attempt = connector.connect(
+        ChannelFuture attempt = connector.reconnect(
                 loop,
                 peer.id(),
                 endpoint,
+                route,
                 CONNECT_TIMEOUT_MS,
                 new IgnoreErrors(),
                 new Connector.Option<>(ChannelOption.SO_KEEPALIVE, true));
         attempt.addListener(done -> {
             connecting = false;
+            addressNote = Connector.addressNote(endpoint, attempt.channel());
             if (closed) {
                 var unused = attempt.channel().close();
             } else if (done.isSuccess()) {
@@ -233,6 +249,7 @@ final class PeerConnections {
 
     private void connected(Channel made) {
         channels.add(made);
+        route = Connector.routeOf(made);
         lastAttemptFailed = false;
         evidence = evidence.connected();
         long sinceMs = SocketPeerWatch.nowMs();
@@ -253,6 +270,7 @@ final class PeerConnections {
     }
 
     private void rejected() {
+        leaveRoute();
         evidence = evidence.rejected();
         lastAttemptFailed = true;
         connectAfter(Handshake.BACKOFF.backoff(rejections++));
@@ -268,8 +286,17 @@ final class PeerConnections {
             listener.disconnected(peer.id());
         }
         shortLived = ageMs < SHORT_LIVED_MS ? shortLived + 1 : 0;
+        if (shortLived > MAX_SHORT_LIVED) {
+            leaveRoute();
+        }
         reportIfDead();
         connectAfter(shortLived == 0 ? 0 : delayAfterShortLivedMs());
+    }
+
+    /** The address accepts connections that are of no use, so the host's other addresses get their turn. */
+    private void leaveRoute() {
+        route.ifPresent(Route::failed);
+        route = Optional.empty();
     }
 
     private long delayAfterShortLivedMs() {
@@ -288,6 +315,9 @@ final class PeerConnections {
             listener.connectFailed(peer.id());
         }
         evidence = failure == ConnectFailure.REFUSED ? evidence.refused() : evidence.unreachable();
+        if (!evidence.needsAnotherRefusal()) {
+            route = Optional.empty();
+        }
         reportIfDead();
         connectAfter(SocketPeerWatch.nowMs() < eagerUntilMs ? SocketEvidence.SECOND_TRY_MS : evidence.nextTryMs());
     }
@@ -300,8 +330,8 @@ final class PeerConnections {
                     peer.id(),
                     peer.epoch(),
                     PeerWatch.Sign.CLOSED_CONNECTIONS,
-                    "its connections closed, and " + endpoint.host() + ":" + endpoint.port() + " refused "
-                            + evidence.refusals() + " attempts to connect"));
+                    "its connections closed, and " + address() + " refused " + evidence.refusals()
+                            + " attempts to connect"));
         }
     }
 

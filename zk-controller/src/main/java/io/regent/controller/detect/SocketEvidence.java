@@ -81,8 +81,13 @@ record SocketEvidence(int open, long closedMs, boolean closedTogether, int refus
         return closedTogether && refusals >= REFUSALS_IF_DEAD;
     }
 
+    /** Whether the last attempt was refused, but too few were for a proof. */
+    boolean needsAnotherRefusal() {
+        return refusals > 0 && refusals < REFUSALS_IF_DEAD;
+    }
+
     /** The delay between a failed attempt and the next one. */
     long nextTryMs() {
-        return refusals > 0 && refusals < REFUSALS_IF_DEAD ? SECOND_TRY_MS : RETRY_MS;
+        return needsAnotherRefusal() ? SECOND_TRY_MS : RETRY_MS;
     }
 }

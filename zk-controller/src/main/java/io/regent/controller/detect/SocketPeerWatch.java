@@ -187,11 +187,19 @@ public final class SocketPeerWatch implements PeerWatch {
 
         @Override
         public void silent(int brokerId) {
+            String address = connections.get(brokerId).address();
             if (limit.allows(brokerId, nowMs())) {
-                LOG.info("Broker {} has not responded to heartbeats for {} ms", brokerId, timeouts.silenceMs());
+                LOG.info(
+                        "Broker {} has not responded to heartbeats for {} ms at {}",
+                        brokerId,
+                        timeouts.silenceMs(),
+                        address);
                 unreported.remove(brokerId);
             } else {
-                LOG.warn("Broker {} keeps timing out; falling back to its ZooKeeper session timeout", brokerId);
+                LOG.warn(
+                        "Broker {} keeps timing out at {}; falling back to its ZooKeeper session timeout",
+                        brokerId,
+                        address);
                 unreported.add(brokerId);
             }
         }

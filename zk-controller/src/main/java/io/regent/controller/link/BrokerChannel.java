@@ -27,7 +27,8 @@ import org.slf4j.event.Level;
 /**
  * Sends the announcements of one term to one registration of a broker. One request is in flight at a time, since brokers process them
  * in order. After a lost connection the same request is sent again, which does no harm if the broker has already processed it. If the
- * broker changes its address, everything unsent goes to the new one. The channel to a suspected broker keeps trying, but nobody waits for it.
+ * broker changes its address, everything unsent goes to the new one. A connection that may
+ * still work is closed only when its successor is ready. The channel to a suspected broker keeps trying, but nobody waits for it.
  *
  * <p>The controller's loop calls the methods; everything else runs on the channel's event loop, which never blocks.
  */
@@ -85,6 +86,9 @@ final class BrokerChannel {
     private Optional<Endpoint> endpoint = Optional.empty();
 
     private BrokerConnection connection;
+    /** A connection that replaces {@link #connection} once it is ready. */
+    private Optional<BrokerConnection> successor = Optional.empty();
+
     /** Counts the connection attempts. A planned retry is dropped if there was another attempt since. */
     private int attempts;
 
@@ -226,6 +230,10 @@ final class BrokerChannel {
     private void moveTo(Optional<Endpoint> at) {
         endpoint = at;
         queries.moveTo(at);
+        if (ready && at.isPresent()) {
+            connectSuccessor(at.get(), 0);
+            return;
+        }
         disconnect();
         if (at.isEmpty()) {
             allAcknowledged();
@@ -236,8 +244,62 @@ final class BrokerChannel {
 
     private void disconnect() {
         ready = false;
+        closeSuccessor();
         if (connection != null) {
             connection.close();
+        }
+    }
+
+    private void connectSuccessor(Endpoint at, long failedBefore) {
+        closeSuccessor();
+        attempts++;
+        successor = Optional.of(eventLoop.connect(brokerId, at, new SuccessorListener(at, failedBefore)));
+    }
+
+    private void closeSuccessor() {
+        successor.ifPresent(BrokerConnection::close);
+        successor = Optional.empty();
+    }
+
+    /** Tries again for as long as the connection that is to be replaced stays open. */
+    private final class SuccessorListener extends ConnectionListener {
+        private final long failedBefore;
+        private boolean hasTakenOver;
+
+        SuccessorListener(Endpoint at, long failedBefore) {
+            super(at);
+            this.failedBefore = failedBefore;
+        }
+
+        @Override
+        public void ready() {
+            BrokerConnection next = successor.orElseThrow();
+            successor = Optional.empty();
+            disconnect();
+            connection = next;
+            hasTakenOver = true;
+            super.ready();
+        }
+
+        @Override
+        public void closed(String reason) {
+            if (hasTakenOver) {
+                super.closed(reason);
+                return;
+            }
+            LOG.atLevel(failedBefore == 0 ? Level.WARN : Level.DEBUG)
+                    .log(
+                            "[{}] a new connection to broker {} at {} failed; keeping the old one and retrying: {}",
+                            term,
+                            brokerId,
+                            at.connectionString(),
+                            reason);
+            int attempt = attempts;
+            eventLoop.schedule(BACKOFF.backoff(failedBefore), () -> {
+                if (attempt == attempts && ready) {
+                    connectSuccessor(at, failedBefore + 1);
+                }
+            });
         }
     }
 
@@ -333,8 +395,8 @@ final class BrokerChannel {
         connection = eventLoop.connect(brokerId, endpoint.get(), new ConnectionListener(endpoint.get()));
     }
 
-    private final class ConnectionListener implements BrokerConnection.Listener {
-        private final Endpoint at;
+    private class ConnectionListener implements BrokerConnection.Listener {
+        final Endpoint at;
 
         ConnectionListener(Endpoint at) {
             this.at = at;
@@ -356,6 +418,7 @@ final class BrokerChannel {
         @Override
         public void closed(String reason) {
             ready = false;
+            closeSuccessor();
             if (!closed) {
                 connectLater(at, reason);
             }

@@ -1,12 +1,13 @@
 package io.regent.controller.transport;
 
+import io.regent.common.net.SetupTimeouts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** The certificates and the login with which this node connects to brokers. Any thread; no call blocks. */
+/** The certificates, the login and the timeouts with which this node connects to brokers. Any thread; no call blocks. */
 public interface ConnectionSecurity {
 
     ConnectionSecurity PLAINTEXT = () -> SecurityProtocol.PLAINTEXT;
@@ -17,6 +18,10 @@ public interface ConnectionSecurity {
     /** Whether a new connection needs a handshake before its first request. */
     default boolean isSecured() {
         return protocol() != SecurityProtocol.PLAINTEXT;
+    }
+
+    default SetupTimeouts setupTimeouts() {
+        return SetupTimeouts.DEFAULT;
     }
 
     /** The principal as which brokers know this node, such as {@code User:kafka}; empty if this side cannot tell. */

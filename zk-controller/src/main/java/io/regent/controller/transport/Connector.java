@@ -1,5 +1,6 @@
 package io.regent.controller.transport;
 
+import com.google.common.net.InetAddresses;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -11,10 +12,14 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.regent.common.net.HostResolver;
+import io.regent.common.net.Route;
+import io.regent.common.net.SetupTimeouts;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -108,10 +113,13 @@ public final class Connector {
         return obstacles;
     }
 
-    /**
-     * Starts to connect. The future completes with the TCP connection, before any handshake. The timeout does not include the look-up
-     * of the host name.
-     */
+    /** Starts to connect, within the node's {@link SetupTimeouts}. The future completes with the TCP connection, before any handshake. */
+    ChannelFuture connect(
+            EventLoop loop, int brokerId, Endpoint endpoint, ChannelHandler handler, Option<?>... options) {
+        return dial(loop, brokerId, endpoint, new Dialer(lookUp(endpoint), security.setupTimeouts()), handler, options);
+    }
+
+    /** Starts to connect with a fixed timeout, which does not include the look-up of the host name. */
     public ChannelFuture connect(
             EventLoop loop,
             int brokerId,
@@ -119,12 +127,57 @@ public final class Connector {
             long timeoutMs,
             ChannelHandler handler,
             Option<?>... options) {
+        return reconnect(loop, brokerId, endpoint, Optional.empty(), timeoutMs, handler, options);
+    }
+
+    /**
+     * Starts to connect with a fixed timeout.
+     *
+     * @param earlier the route of an earlier connection, which is taken without waiting for a look-up unless it is obsolete
+     */
+    public ChannelFuture reconnect(
+            EventLoop loop,
+            int brokerId,
+            Endpoint endpoint,
+            Optional<Route> earlier,
+            long timeoutMs,
+            ChannelHandler handler,
+            Option<?>... options) {
+        CompletableFuture<Route> route = earlier.filter(known -> !known.isObsolete())
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> lookUp(endpoint));
+        return dial(loop, brokerId, endpoint, new Dialer(route, SetupTimeouts.fixed(timeoutMs)), handler, options);
+    }
+
+    /** The route of a connection or an attempt; empty until the host name is resolved. */
+    public static Optional<Route> routeOf(Channel channel) {
+        return Dialer.routeOf(channel);
+    }
+
+    /** What to append to an endpoint in a message, so that it names the address that was tried; empty if it does so already. */
+    public static String addressNote(Endpoint endpoint, Channel channel) {
+        return routeOf(channel)
+                .filter(route -> !InetAddresses.isInetAddress(endpoint.host()))
+                .map(route -> " (" + route + ")")
+                .orElse("");
+    }
+
+    private CompletableFuture<Route> lookUp(Endpoint endpoint) {
+        return resolver.route(endpoint.host(), endpoint.port());
+    }
+
+    private ChannelFuture dial(
+            EventLoop loop,
+            int brokerId,
+            Endpoint endpoint,
+            Dialer dialer,
+            ChannelHandler handler,
+            Option<?>[] options) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
-                .resolver(resolver)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, timeoutMs))
-                .handler(isSecured() && canSendRequests(endpoint) ? secured(brokerId, endpoint, handler) : handler);
+                .disableResolver()
+                .handler(pipeline(brokerId, endpoint, dialer, handler));
         for (Option<?> option : options) {
             option.applyTo(bootstrap);
         }
@@ -149,11 +202,15 @@ public final class Connector {
                 channel -> channel.isRegistered() && channel.eventLoop().inEventLoop());
     }
 
-    private ChannelHandler secured(int brokerId, Endpoint endpoint, ChannelHandler handler) {
+    private ChannelHandler pipeline(int brokerId, Endpoint endpoint, Dialer dialer, ChannelHandler handler) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel made) {
-                made.pipeline().addLast(new Handshake(brokerId, endpoint, security, obstacles), handler);
+                made.pipeline().addLast(dialer);
+                if (isSecured() && canSendRequests(endpoint)) {
+                    made.pipeline().addLast(new Handshake(brokerId, endpoint, security, obstacles));
+                }
+                made.pipeline().addLast(handler);
             }
         };
     }

@@ -357,7 +357,10 @@ public final class Handshake extends ChannelDuplexHandler {
 
     private Obstacle obstacle(Cause cause, String why) {
         String what = cause == Cause.TLS ? "the TLS handshake with " : "the login at ";
-        return new Obstacle(cause, what + endpoint.connectionString() + " failed: " + why);
+        return new Obstacle(
+                cause,
+                what + endpoint.connectionString() + Connector.addressNote(endpoint, context.channel()) + " failed: "
+                        + why);
     }
 
     /** Closes the socket at once. TLS would first wait until all data is sent, even to a peer that hangs. */

@@ -11,6 +11,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.NetUtil;
+import io.regent.common.net.Route;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.Feature;
 import java.io.IOException;
@@ -59,6 +60,7 @@ final class NettyConnection implements BrokerConnection {
     private record InFlight(RequestHeader header, CompletableFuture<BrokerResponse> response) {}
 
     private final EventLoop loop;
+    private final Endpoint endpoint;
     private final String clientId;
     private final long timeoutMs;
     private Listener listener;
@@ -71,16 +73,19 @@ final class NettyConnection implements BrokerConnection {
     private Channel channel;
     private ApiVersionsResponse versions;
     private int nextCorrelationId;
+    private boolean wasReady;
     private boolean closed;
 
     private NettyConnection(
             EventLoop loop,
+            Endpoint endpoint,
             LinkSettings settings,
             OptionalInt expectedId,
             Listener listener,
             Consumer<ApiVersionsResponse> onVersions) {
         this.onVersions = onVersions;
         this.loop = loop;
+        this.endpoint = endpoint;
         this.clientId = Integer.toString(settings.nodeId());
         this.timeoutMs = settings.requestTimeoutMs();
         this.expectedId = expectedId;
@@ -90,7 +95,7 @@ final class NettyConnection implements BrokerConnection {
     /**
      * Starts to connect. Called on the event loop.
      *
-     * <p>A cached name may lead to another broker that has the address now, and that broker would accept requests with a higher broker
+     * <p>An outdated name may lead to another broker that has the address now, and that broker would accept requests with a higher broker
      * epoch than its own. So a broker that is reached by name is first asked for its id.
      */
     static NettyConnection open(
@@ -100,6 +105,7 @@ final class NettyConnection implements BrokerConnection {
                 || NetUtil.isValidIpV6Address(at.host());
         NettyConnection connection = new NettyConnection(
                 loop,
+                at,
                 settings,
                 isCertain ? OptionalInt.empty() : OptionalInt.of(brokerId),
                 listener,
@@ -108,7 +114,6 @@ final class NettyConnection implements BrokerConnection {
                 loop,
                 brokerId,
                 at,
-                connection.timeoutMs,
                 connection.new Pipeline(),
                 new Connector.Option<>(ChannelOption.TCP_NODELAY, true),
                 new Connector.Option<>(ChannelOption.SO_KEEPALIVE, true),
@@ -155,7 +160,8 @@ final class NettyConnection implements BrokerConnection {
 
     private void connected(Throwable failure) {
         if (failure != null) {
-            fail(failure.toString());
+            // Netty's message names the address.
+            end(failure.toString());
         } else if (!closed) {
             requestVersions(ApiKeys.API_VERSIONS.latestVersion());
         }
@@ -175,7 +181,7 @@ final class NettyConnection implements BrokerConnection {
                     } else {
                         versions = response;
                         onVersions.accept(response);
-                        expectedId.ifPresentOrElse(this::confirmId, () -> listener.ready());
+                        expectedId.ifPresentOrElse(this::confirmId, this::ready);
                     }
                 });
     }
@@ -183,11 +189,16 @@ final class NettyConnection implements BrokerConnection {
     private void confirmId(int brokerId) {
         var unused = BrokerSettingsReader.isAnotherBroker(this, brokerId).thenAccept(isAnother -> {
             if (isAnother) {
-                fail("a broker with a different id is listening at " + channel.remoteAddress());
+                fail("a broker with a different id is listening there");
             } else {
-                listener.ready();
+                ready();
             }
         });
+    }
+
+    private void ready() {
+        wasReady = true;
+        listener.ready();
     }
 
     /** Whether requests can be sent, and none is in flight. */
@@ -307,7 +318,15 @@ final class NettyConnection implements BrokerConnection {
         Handshake.whenClosed(channel, rejected -> task.run());
     }
 
+    /** Ends a connection that was accepted. If it never became ready, the next attempt takes another address of the host. */
     private void fail(String reason) {
+        if (!closed && !wasReady) {
+            Connector.routeOf(channel).ifPresent(Route::failed);
+        }
+        end(reason + Connector.addressNote(endpoint, channel));
+    }
+
+    private void end(String reason) {
         if (closed) {
             return;
         }

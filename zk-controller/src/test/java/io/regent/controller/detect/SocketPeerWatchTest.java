@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.common.net.HostResolver;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.PeerWatch.Report;
 import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.HostResolver;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.testing.SilentAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -238,7 +239,7 @@ class SocketPeerWatchTest {
 
     @Test
     void aSlowLookUpOfOnePeerDoesNotDelayTheWatchOfAnother() throws Exception {
-        CompletableFuture<InetAddress> slow = new CompletableFuture<>();
+        CompletableFuture<List<InetAddress>> slow = new CompletableFuture<>();
         CountDownLatch asked = new CountDownLatch(1);
         HostResolver resolver = new HostResolver(host -> {
             asked.countDown();
@@ -258,6 +259,24 @@ class SocketPeerWatchTest {
             assertThat(nextDeath().brokerId()).isEqualTo(2);
         } finally {
             slow.completeExceptionally(new IllegalStateException("the test is over"));
+        }
+    }
+
+    /** The name's other address never responds, so an attempt there would spoil the proof. */
+    @Test
+    void aDeathIsProvenAtTheAddressOfTheLostConnection() throws Exception {
+        int port = server.getLocalPort();
+        HostResolver resolver = new HostResolver(
+                host -> List.of(InetAddress.getByName("127.0.0.1"), InetAddress.getByName("127.0.0.2")));
+        try (SilentAddress unused = new SilentAddress("127.0.0.2", port);
+                SocketPeerWatch other =
+                        new SocketPeerWatch(1, new Connector("PLAINTEXT", resolver), HeartbeatTimeouts.NONE)) {
+            other.start(reports::add);
+            other.watch(List.of(GivenBrokers.broker(3, 78, new Endpoint("PLAINTEXT", "PLAINTEXT", "pod.test", port))));
+            Socket connection = server.accept();
+            server.close();
+            connection.close();
+            assertThat(nextDeath().evidence()).contains("pod.test:" + port + " (127.0.0.1:" + port + ") refused");
         }
     }
 

@@ -147,6 +147,33 @@ class AbsentBrokerTest {
     }
 
     @Test
+    void aConnectionWithAnOpenRequestIsReplacedAfterASuspicionButOnlyOnceItsSuccessorIsReady() {
+        network.responses = request -> request instanceof LeaderAndIsrRequest ? null : FakeBroker.obedient(request);
+        brokers(List.of(), List.of(BROKER));
+        announceRoles(SUSPECTED);
+        network.isReachable = false;
+        brokers(List.of(BROKER), List.of());
+        network.passTime();
+        assertThat(link.isConnected(1)).isTrue();
+        assertThat(network.openConnections()).isOne();
+        assertThat(leaderEpochsSent()).containsExactly(4);
+
+        network.isReachable = true;
+        network.passTime();
+        assertThat(network.openConnections()).isOne();
+        assertThat(leaderEpochsSent()).containsExactly(4, 4);
+    }
+
+    @Test
+    void requestsUseTheOldConnectionWhileABrokersNewAddressCannotBeReached() {
+        brokers(List.of(BROKER), List.of());
+        network.isReachable = false;
+        brokers(List.of(broker(1, 101, 9093)), List.of());
+        announceRoles(LIVE);
+        assertThat(leaderEpochsSent()).containsExactly(3);
+    }
+
+    @Test
     void whatWasDecidedForASuspectedRegistrationIsNotSentToTheNext() {
         brokers(List.of(), List.of(BROKER));
         brokers(List.of(AGAIN), List.of());

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Stopwatch;
+import io.regent.common.net.HostResolver;
+import io.regent.common.net.SetupTimeouts;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Announcements;
@@ -15,8 +17,8 @@ import io.regent.controller.decision.NewReplicas;
 import io.regent.controller.decision.StopReplica;
 import io.regent.controller.event.Event;
 import io.regent.controller.port.LinkEvent;
+import io.regent.controller.transport.ConnectionSecurity;
 import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.HostResolver;
 import io.regent.controller.transport.LinkSettings;
 import io.regent.controller.transport.Obstacle;
 import io.regent.metadata.Assignment;
@@ -28,8 +30,10 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.TopicImage;
+import io.regent.testing.SilentAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -54,6 +59,7 @@ import org.apache.kafka.common.requests.LeaderAndIsrRequest;
 import org.apache.kafka.common.requests.StopReplicaRequest;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.apache.kafka.common.requests.UpdateMetadataResponse;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -425,10 +431,13 @@ class BrokerChannelsTest {
     }
 
     private void openWith(HostResolver.LookUp lookUp) {
+        openWith(new Connector("PLAINTEXT", new HostResolver(lookUp)));
+    }
+
+    private void openWith(Connector connector) {
         link.close();
         link = new BrokerChannels(
-                new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.empty()),
-                new Connector("PLAINTEXT", new HostResolver(lookUp)));
+                new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.empty()), connector);
         link.start(events::add);
     }
 
@@ -450,7 +459,7 @@ class BrokerChannelsTest {
 
     @Test
     void anotherBrokerBehindAStaleNameIsSentNothing() {
-        openWith(host -> InetAddress.getLoopbackAddress());
+        openWith(host -> List.of(InetAddress.getLoopbackAddress()));
         broker.id = 2;
         link.setLiveBrokers(TERM, List.of(named(1, "one")));
         announce(PartitionSet.of(A0), PartitionSet.EMPTY);
@@ -460,6 +469,43 @@ class BrokerChannelsTest {
         broker.id = 1;
         awaitEvent(LinkEvent.AllAcknowledged.class);
         assertThat(broker.all(LeaderAndIsrRequest.class)).hasSize(1);
+    }
+
+    @Test
+    void eachAddressOfABrokersNameIsTried() throws Exception {
+        try (SilentAddress unused = new SilentAddress("127.0.0.2", broker.port())) {
+            openWith(host -> List.of(
+                    InetAddress.getByName("127.0.0.2"),
+                    InetAddress.getByName("127.0.0.3"),
+                    InetAddress.getByName("127.0.0.1")));
+            link.setLiveBrokers(TERM, List.of(named(1, "one")));
+            announce(PartitionSet.of(A0), PartitionSet.EMPTY);
+            await().atMost(Duration.ofSeconds(20)).until(() -> !broker.requests.isEmpty());
+        }
+    }
+
+    @Test
+    void anAttemptAtASilentAddressEndsWhenTheNameHasAnother() throws Exception {
+        AtomicBoolean moved = new AtomicBoolean();
+        HostResolver resolver = new HostResolver(
+                host -> List.of(InetAddress.getByName(moved.getAndSet(true) ? "127.0.0.1" : "127.0.0.2")));
+        ConnectionSecurity patient = new ConnectionSecurity() {
+            @Override
+            public SecurityProtocol protocol() {
+                return SecurityProtocol.PLAINTEXT;
+            }
+
+            @Override
+            public SetupTimeouts setupTimeouts() {
+                return SetupTimeouts.fixed(100_000);
+            }
+        };
+        try (SilentAddress unused = new SilentAddress("127.0.0.2", broker.port())) {
+            openWith(new Connector("PLAINTEXT", resolver, patient));
+            link.setLiveBrokers(TERM, List.of(named(1, "one")));
+            announce(PartitionSet.of(A0), PartitionSet.EMPTY);
+            await().atMost(Duration.ofSeconds(20)).until(() -> !broker.requests.isEmpty());
+        }
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

@@ -3,6 +3,7 @@ package io.regent.controller.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.common.net.HostResolver;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.detect.HeartbeatTimeouts;
 import io.regent.controller.detect.SocketPeerWatch;
@@ -13,7 +14,6 @@ import io.regent.controller.port.PeerWatch.Silence;
 import io.regent.controller.port.PeerWatch.Silent;
 import io.regent.controller.transport.ConnectionSecurity;
 import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.HostResolver;
 import io.regent.controller.transport.Obstacle;
 import io.regent.controller.transport.Obstacle.Cause;
 import io.regent.metadata.Endpoint;

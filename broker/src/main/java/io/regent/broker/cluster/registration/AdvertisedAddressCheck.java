@@ -176,7 +176,7 @@ public final class AdvertisedAddressCheck implements AutoCloseable {
     private static String reason(Throwable cause) {
         return switch (cause) {
             case UnknownHostException unknown -> "the host name cannot be resolved";
-            case SocketTimeoutException timeout -> "no response within " + TIMEOUT_MS / 1_000 + " s";
+            case SocketTimeoutException timeout -> timeout.getMessage();
             case SocketException refusal -> String.valueOf(refusal.getMessage());
             default -> "another process responds there";
         };

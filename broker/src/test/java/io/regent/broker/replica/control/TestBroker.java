@@ -101,7 +101,7 @@ public final class TestBroker implements AutoCloseable {
                 LAG_MS,
                 5_000,
                 new ReplicaSettings.FetcherSettings(
-                        1, 1 << 20, 10 << 20, 1, fetchWaitMs, 200, 70_000, SocketSettings.within(70_000)),
+                        1, 1 << 20, 10 << 20, 1, fetchWaitMs, 200, 70_000, SocketSettings.DEFAULT),
                 new ReplicationThrottle.Window(11, 1),
                 new ReplicaSettings.MoveSettings(1, new ReplicationThrottle.Window(11, 1)));
         replicas = new ReplicaManager(

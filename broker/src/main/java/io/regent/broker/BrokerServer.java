@@ -150,6 +150,11 @@ public final class BrokerServer {
         return running.controllerId().get();
     }
 
+    /** Whether the disk of a log directory has stalled, and has not recovered yet. */
+    public boolean hasStalledDisk() {
+        return running.isStalled().getAsBoolean();
+    }
+
     /** The ids of all live brokers, as the controller last announced them. */
     public Set<Integer> liveBrokerIds() {
         return running.metadata().current().aliveBrokers().stream()

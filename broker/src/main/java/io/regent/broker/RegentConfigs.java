@@ -43,6 +43,14 @@ public final class RegentConfigs {
                     + "two, report it. With 0, nothing is reported, and a failed host or network is detected only when the "
                     + "node's ZooKeeper session expires.";
 
+    public static final String DISK_STALL_TIMEOUT_MS_CONFIG = "regent.failure.disk.stall.timeout.ms";
+    private static final long DEFAULT_DISK_STALL_TIMEOUT_MS = 1_000;
+    private static final String DISK_STALL_TIMEOUT_MS_DOC =
+            "How long a write to a log directory may wait while no other write finishes there, in milliseconds. After"
+                    + " that the disk counts as stalled: the broker fails its health checks and does not respond to"
+                    + " heartbeats. If the stall lasts until the broker is declared dead, the broker returns only after the"
+                    + " disk has been quick for ten times this long. With 0, stalls are not detected.";
+
     public static final String UNSAFE_FAILOVER_ENABLE_CONFIG = "regent.failure.unsafe.failover.enable";
     private static final String UNSAFE_FAILOVER_ENABLE_DOC =
             "Whether the controller moves leadership away from a silent Apache Kafka broker whose host accepts no"
@@ -167,6 +175,14 @@ public final class RegentConfigs {
                                 RegentConfigs::checkTimeout, () -> "0, or at least " + MIN_TIMEOUT_MS),
                         ConfigDef.Importance.MEDIUM,
                         SILENCE_TIMEOUT_MS_DOC)
+                .define(
+                        DISK_STALL_TIMEOUT_MS_CONFIG,
+                        ConfigDef.Type.LONG,
+                        DEFAULT_DISK_STALL_TIMEOUT_MS,
+                        ConfigDef.LambdaValidator.with(
+                                RegentConfigs::checkTimeout, () -> "0, or at least " + MIN_TIMEOUT_MS),
+                        ConfigDef.Importance.MEDIUM,
+                        DISK_STALL_TIMEOUT_MS_DOC)
                 .define(
                         LEADER_RECOVERY_TIMEOUT_MS_CONFIG,
                         ConfigDef.Type.LONG,

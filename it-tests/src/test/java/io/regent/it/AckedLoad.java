@@ -131,7 +131,8 @@ final class AckedLoad implements AutoCloseable {
         assertThat(copies.values()).as("copies of a record").allMatch(count -> count == 1);
     }
 
-    private Map<String, Integer> readAll() {
+    /** How often each value is in the topic. */
+    Map<String, Integer> readAll() {
         Map<String, Integer> copies = new HashMap<>();
         try (var consumer = new KafkaConsumer<>(clientSettings, new StringDeserializer(), new StringDeserializer())) {
             List<TopicPartition> partitions = new ArrayList<>();

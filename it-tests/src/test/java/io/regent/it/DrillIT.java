@@ -111,7 +111,14 @@ class DrillIT {
     /** Faults share a drill if they need the same kind of cluster. How soon writes go on depends on the machine, so any time is expected. */
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(strings = {"stop restart hang session znode", "cut cut-zookeeper", "zookeeper host", "reassign disk"})
+    @ValueSource(
+            strings = {
+                "stop restart hang session znode",
+                "cut cut-zookeeper",
+                "zookeeper host",
+                "reassign disk",
+                "stall"
+            })
     void theClusterHealsFromEachFaultAndLosesNothing(String faults, @TempDir Path directory) throws Exception {
         List<String> lines = List.of(faults.split(" "));
         Path plan = Files.write(directory.resolve("faults.drill"), lines);

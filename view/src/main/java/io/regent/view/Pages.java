@@ -123,10 +123,7 @@ final class Pages implements HttpHandler {
                     text.flush();
                 });
             case "/healthz" -> reply(exchange, 200, "ok");
-            case "/readyz" -> {
-                boolean ready = broker.isServing().getAsBoolean();
-                reply(exchange, ready ? 200 : 503, ready ? "ok" : "not ready: starting or shutting down");
-            }
+            case "/readyz" -> readiness(exchange);
             case "/cluster" -> json(exchange, (out, wanted) -> cluster.write(out, ClusterQuery.of(wanted)));
             case "/cluster/topics" ->
                 json(exchange, (out, wanted) -> cluster.topics().writeAll(out, ClusterQuery.of(wanted)));
@@ -148,6 +145,16 @@ final class Pages implements HttpHandler {
                         (out, wanted) ->
                                 cluster.groups().writeOne(out, required(wanted, "id"), ClusterQuery.of(wanted)));
             default -> file(exchange, path);
+        }
+    }
+
+    private void readiness(HttpExchange exchange) throws IOException {
+        if (!broker.isServing().getAsBoolean()) {
+            reply(exchange, 503, "not ready: starting or shutting down");
+        } else if (broker.isStalled().getAsBoolean()) {
+            reply(exchange, 503, "not ready: a disk has stalled");
+        } else {
+            reply(exchange, 200, "ok");
         }
     }
 

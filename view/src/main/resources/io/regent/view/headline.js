@@ -16,6 +16,8 @@ export function unannouncedDeaths({ zookeeper, deaths, brokers }) {
   return zookeeper.reachable ? [] : brokers.filter(broker => broker.live && hasDied(broker.id)).map(broker => broker.id);
 }
 
+const asSentence = clause => `${clause[0].toUpperCase()}${clause.slice(1)}.`;
+
 function alarms(cluster) {
   const { zookeeper, plan, partitions: { leaderless, belowMinIsr, underReplicated, copying } } = cluster;
   const dead = unannouncedDeaths(cluster), others = underReplicated - belowMinIsr - copying;
@@ -25,6 +27,7 @@ function alarms(cluster) {
     leaderless > 0 && `${count(leaderless, 'partition')} ${has(leaderless)} no leader.`,
     belowMinIsr > 0 && `${count(belowMinIsr, 'partition')} ${belowMinIsr === 1 ? 'refuses' : 'refuse'} writes with acks=all.`,
     others > 0 && [count(others, belowMinIsr > 0 ? 'more partition' : 'partition'), ' ', unbroken('under-replicated.')],
+    ...leaderless + belowMinIsr > 0 ? [] : cluster.writeObstacles.map(asSentence),
     plan?.stuck && 'The plan is stuck.'].filter(Boolean);
 }
 

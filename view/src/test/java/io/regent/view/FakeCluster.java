@@ -1,5 +1,6 @@
 package io.regent.view;
 
+import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.feed.TopicSettings;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.cluster.insight.BrokerInsight.ControllerInsight;
@@ -37,6 +38,7 @@ public final class FakeCluster implements ControllerInsight {
     public final FakeBrokers brokers = new FakeBrokers(metadata);
     public final Metrics sensors = new Metrics();
     public volatile boolean serving = true;
+    public volatile HealthReport health = HealthReport.NONE;
     public volatile List<Reassignment> reassignments = List.of();
     public volatile List<OpenTransaction> transactions = List.of();
     public volatile List<Finding> findings = List.of();
@@ -64,6 +66,8 @@ public final class FakeCluster implements ControllerInsight {
                 "a-cluster",
                 Set.of("broker-1.example"),
                 () -> serving,
+                () -> health.stalled(),
+                () -> health,
                 LISTENER,
                 metadata,
                 this,

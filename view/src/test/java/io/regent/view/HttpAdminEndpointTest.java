@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.feed.TopicSettings;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.controller.fitness.Finding;
@@ -65,6 +66,15 @@ class HttpAdminEndpointTest {
         HttpResponse<String> answer = get(path);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         return new ObjectMapper().readTree(answer.body());
+    }
+
+    @Test
+    void aBrokerWithAStalledDiskIsAliveButNotReady() throws Exception {
+        cluster.health = HealthReport.ofStall(1);
+
+        assertThat(get("/healthz").statusCode()).isEqualTo(200);
+        assertThat(get("/readyz").statusCode()).isEqualTo(503);
+        assertThat(json("/cluster").at("/writeObstacles/0").asText()).contains("has stalled");
     }
 
     @Test

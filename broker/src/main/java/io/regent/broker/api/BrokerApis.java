@@ -34,6 +34,7 @@ import io.regent.broker.api.records.OffsetForLeaderEpochHandler;
 import io.regent.broker.api.records.ProduceHandler;
 import io.regent.broker.api.records.session.FetchSessions;
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.api.security.AclsHandler;
 import io.regent.broker.api.security.DelegationTokensHandler;
@@ -73,6 +74,7 @@ import io.regent.broker.security.token.DelegationTokens;
 import io.regent.broker.txn.TransactionRequests;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -155,8 +157,9 @@ public final class BrokerApis implements AutoCloseable {
     }
 
     /** Creates the router with all handlers. */
-    public ApiRouter router() {
-        ApiRouter.Builder router = ApiRouter.builder().features(components.features());
+    public ApiRouter router(Supplier<HealthReport> health) {
+        ApiRouter.Builder router =
+                ApiRouter.builder().features(components.features()).health(health);
         registerData(router);
         registerGroups(router);
         registerTransactions(router);

@@ -6,6 +6,8 @@ import io.regent.broker.RegentConfigs;
 import io.regent.broker.api.BrokerApis;
 import io.regent.broker.api.config.LogbackLoggers;
 import io.regent.broker.api.controller.ControllerOnlyHandler;
+import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.cluster.BrokerMetrics;
@@ -56,6 +58,7 @@ import io.regent.broker.lifecycle.WatchedScheduler;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
+import io.regent.broker.network.Availability;
 import io.regent.broker.network.RequestServer;
 import io.regent.broker.plugin.MetricReporters;
 import io.regent.broker.plugin.Policies;
@@ -93,6 +96,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Reconfigurable;
@@ -125,7 +129,11 @@ public final class BrokerAssembly {
         }
     }
 
-    private record Storage(KafkaScheduler scheduler, TopicTraffic traffic, LogManager logs) {}
+    private record Storage(KafkaScheduler scheduler, TopicTraffic traffic, LogManager logs) {
+        boolean isStalled() {
+            return !logs.stalls().stalled().isEmpty();
+        }
+    }
 
     /** This node as a member of its cluster. It is not registered before the last step. */
     private record Member(
@@ -211,10 +219,22 @@ public final class BrokerAssembly {
                 "ZooKeeper's reachability", new ZooKeeperReachability(cluster.session(), operations::stalledSinceMs));
         // The admin endpoint already serves while the logs are recovered, before there are coordinators.
         CompletableFuture<Coordinators> coordinating = new CompletableFuture<>();
+        CompletableFuture<ReplicaManager> replicating = new CompletableFuture<>();
+        Supplier<HealthReport> health = () -> health(self, storage, controller, replicating);
         new AdminListener(config, parts, storage.scheduler())
                 .serve(() -> insight(
-                        self, controller, channel, sensors, coordinating, operations, zooKeeper, configuration));
+                        self,
+                        controller,
+                        channel,
+                        sensors,
+                        coordinating,
+                        operations,
+                        zooKeeper,
+                        configuration,
+                        storage,
+                        health));
         ReplicaManager replicas = startReplicas(self, controller, storage, configuration, sensors);
+        replicating.complete(replicas);
         controller.setIdleTopics(() -> IdleTopics.among(replicas.partitions().online()));
         RemoteCluster remote = remoteCluster(self, channel, configuration);
         UnannouncedTopics unannounced = new UnannouncedTopics(metadata, initial.topics());
@@ -248,7 +268,8 @@ public final class BrokerAssembly {
         parts.push("fetch sessions", apis);
         Faults faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
         orderShutdown(self, server, controller, faults);
-        registerAndServe(self, storage, server, listeners, controller, apis);
+        registerAndServe(self, storage, server, listeners, controller, apis.router(health));
+        watchDisks(self, storage, server, controller);
         checkAdvertisedAddress(self, configuration.current(), server);
         startHealing(self, controller);
         startReporters(self, configuration, sensors);
@@ -259,6 +280,7 @@ public final class BrokerAssembly {
                 metadata,
                 controller::controllerId,
                 channel::send,
+                storage::isStalled,
                 self.metrics()::become,
                 controlledShutdown,
                 faults);
@@ -475,7 +497,9 @@ public final class BrokerAssembly {
             CompletableFuture<Coordinators> coordinating,
             OperationsMirror operations,
             ZooKeeperReachability zooKeeper,
-            Configuration configuration) {
+            Configuration configuration,
+            Storage storage,
+            Supplier<HealthReport> health) {
         RunningReassignments reassignments = new RunningReassignments(self.id(), self.outgoing(), channel, metadata);
         parts.push("client for reassignments", reassignments);
         return new BrokerInsight(
@@ -483,6 +507,8 @@ public final class BrokerAssembly {
                 self.cluster().clusterId(),
                 self.registration().endpoints().stream().map(Endpoint::host).collect(Collectors.toSet()),
                 () -> self.metrics().state() == BrokerState.RUNNING,
+                storage::isStalled,
+                health,
                 config.interBrokerListenerName(),
                 metadata,
                 controller.insight(self.cluster()),
@@ -645,7 +671,7 @@ public final class BrokerAssembly {
             RequestServer server,
             DynamicListeners listeners,
             LocalControllerNode controller,
-            BrokerApis apis) {
+            ApiRouter router) {
         // Register before serving: the controller's requests are checked against the broker epoch.
         RegistrationMark mark = new RegistrationMark(storage.logs().previousBrokerEpoch());
         self.registrar().register(self.registration().withMark(mark));
@@ -654,8 +680,38 @@ public final class BrokerAssembly {
         // The registration must be removed before the listeners close, or peers declare this broker dead.
         parts.push("registration", self.registrar());
         controller.start();
-        server.serve(config.hasBrokerRole() ? apis.router() : new ControllerOnlyHandler(apis.router(), controller));
+        server.serve(config.hasBrokerRole() ? router : new ControllerOnlyHandler(router, controller));
         self.metrics().become(BrokerState.RUNNING);
+    }
+
+    private void watchDisks(Member self, Storage storage, RequestServer server, LocalControllerNode controller) {
+        long timeoutMs = config.getLong(RegentConfigs.DISK_STALL_TIMEOUT_MS_CONFIG);
+        if (timeoutMs == 0 || !config.hasBrokerRole()) {
+            return;
+        }
+        Consumer<Availability> apply = now -> {
+            // A simulated hang stops this thread too, as a pause of the JVM would.
+            clock.awaitRunning();
+            controller.setStalled(now != Availability.FULL);
+            server.setAvailability(now);
+        };
+        long hangTimeoutMs = config.heartbeatTimeoutMs();
+        parts.keep(
+                        "disk watch",
+                        new StallWatch(
+                                storage.logs().stalls(), timeoutMs, hangTimeoutMs, self.registrar()::standing, apply))
+                .start();
+    }
+
+    /** The admin endpoint asks while the logs are recovered too, before there are replicas. */
+    private static HealthReport health(
+            Member self, Storage storage, LocalControllerNode controller, CompletableFuture<ReplicaManager> replicas) {
+        if (storage.isStalled()) {
+            return HealthReport.ofStall(self.id());
+        }
+        return replicas.isDone()
+                ? new HealthReport(false, replicas.join().writeObstacles(controller.suspected()))
+                : HealthReport.NONE;
     }
 
     private void checkAdvertisedAddress(Member self, BrokerConfig current, RequestServer server) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.ClientResponse;
@@ -18,6 +19,7 @@ import org.apache.kafka.metadata.BrokerState;
  * @param endpoints the addresses that the node advertises now
  * @param controllerId the active controller, as {@code /controller} names it
  * @param toController sends a request to the controller, with a timeout in milliseconds
+ * @param isStalled whether a disk of the node has stalled
  * @param state sets the state that the node's metrics report
  * @param controlledShutdown moves the node's leaders to other brokers, and blocks meanwhile
  */
@@ -27,6 +29,7 @@ public record RunningNode(
         MetadataCache metadata,
         Supplier<OptionalInt> controllerId,
         BiFunction<AbstractRequest.Builder<?>, Long, CompletableFuture<ClientResponse>> toController,
+        BooleanSupplier isStalled,
         Consumer<BrokerState> state,
         Runnable controlledShutdown,
         Faults faults) {}

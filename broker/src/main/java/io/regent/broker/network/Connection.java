@@ -61,6 +61,8 @@ import org.slf4j.LoggerFactory;
  * responses to be flushed. After {@code drop}, a client's channel without pending requests stays open for
  * {@link #HOLD_DROPPED_MS}.
  *
+ * <p>While a disk has stalled, the {@link Availability} holds heartbeats back, and may lead to Closing too.
+ *
  * <p>Back pressure pauses the connection without changing its state:
  *
  * <ul>
@@ -100,6 +102,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
      */
     private static final int HOLD_DROPPED_MS = 10_000;
 
+    /** How often a heartbeat that is held back checks whether the stall is over. */
+    private static final int HOLD_HEARTBEAT_MS = 50;
+
+    /** How long a client waits for a broker that has been replaced. A request that needs no stalled disk takes far less. */
+    private static final long MAX_WAIT_WHILE_REPLACED_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final long openedNs = System.nanoTime();
     private final RequestDecoder decoder;
     private final Dispatchers dispatchers;
@@ -112,7 +120,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private final IdleTimeout idleTimeout;
 
     private ChannelHandlerContext context;
-    private ServingLoop loop;
+    /** Null until the channel is registered. */
+    private volatile ServingLoop loop;
+
     private Login login;
     private MemoryTurn memoryTurn;
     private ResponseWriter responseWriter;
@@ -128,6 +138,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private boolean refused;
 
     private boolean parked;
+    private boolean holdsHeartbeat;
     private int throttles;
     private boolean closing;
     private String clientId = "";
@@ -379,11 +390,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
     /** Hands the next request that may run to the dispatcher; returns whether it was queued there. */
     private boolean dispatchNext() {
-        if (parked || closing || throttles > 0) {
+        if (parked || holdsHeartbeat || closing || throttles > 0) {
             return false;
         }
         Exchange next = exchanges.nextToHandle();
         if (next == null) {
+            return false;
+        }
+        Availability availability = dispatchers.availability();
+        if (availability != Availability.FULL && divertDuringStall(next, availability)) {
             return false;
         }
         parked = !next.dispatcher().submit(next);
@@ -392,6 +407,57 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         }
         next.markDispatched();
         return true;
+    }
+
+    /** Returns false if the request is dispatched as usual. */
+    private boolean divertDuringStall(Exchange next, Availability availability) {
+        if (next.isHeartbeat()) {
+            holdHeartbeat();
+        } else if (next.apiKey() == ApiKeys.API_VERSIONS) {
+            // A health check learns of the stall from this response.
+            next.markDispatched();
+            next.dispatcher().handleOnLoop(next);
+        } else if (availability.refuses(next.apiKey()) && !isOfBroker()) {
+            abandon();
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    /** A peer that gets no response replaces its connection regularly, so a connection that it has closed must not stay. */
+    private void holdHeartbeat() {
+        if (inputEnded) {
+            close();
+        } else {
+            holdsHeartbeat = true;
+            context.executor().schedule(() -> run(this::heartbeatHeld), HOLD_HEARTBEAT_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void heartbeatHeld() {
+        holdsHeartbeat = false;
+        decodeUnread();
+    }
+
+    /** Closes a client's connection if a request waits for a thread, a lock, memory or the disk. Any thread may call it. */
+    void abandonIfWaiting() {
+        if (!isOfBroker() && loop != null) {
+            laterOnEventLoop(() -> {
+                Exchange oldest = exchanges.head();
+                boolean waits = oldest == null
+                        ? memoryTurn.isWaiting()
+                        : !oldest.isHeartbeat() && oldest.ageNs() >= MAX_WAIT_WHILE_REPLACED_NS;
+                if (waits && !closing && !isOfBroker()) {
+                    abandon();
+                }
+            });
+        }
+    }
+
+    private void abandon() {
+        LOG.debug("Closing connection {}: this broker's disk has stalled", decoder.connectionId());
+        close();
     }
 
     /**

@@ -21,6 +21,7 @@ final class Dispatchers implements AutoCloseable {
     private final RequestMemory produceMemory;
     private final Map<TrafficClass, RequestMemory> otherMemory = new EnumMap<>(TrafficClass.class);
     private final ReadAhead readAhead;
+    private volatile Availability availability = Availability.FULL;
 
     Dispatchers(RequestHandler handler, NetworkSettings settings) {
         long bytes = settings.queuedMaxRequestBytes() > 0
@@ -50,6 +51,14 @@ final class Dispatchers implements AutoCloseable {
     /** Produce requests have memory of their own, so that stalled producers keep no other request from being read. */
     RequestMemory memory(TrafficClass traffic, ApiKeys key) {
         return key == ApiKeys.PRODUCE ? produceMemory : otherMemory.get(traffic);
+    }
+
+    Availability availability() {
+        return availability;
+    }
+
+    void setAvailability(Availability now) {
+        availability = now;
     }
 
     ReadAhead readAhead() {

@@ -284,6 +284,14 @@ final class Exchange implements Request.Responder {
         return context.header.apiKey();
     }
 
+    boolean isHeartbeat() {
+        return TrafficClass.isHeartbeat(apiKey(), context.clientId());
+    }
+
+    long ageNs() {
+        return System.nanoTime() - receivedNs;
+    }
+
     /** Null until the body is parsed. */
     Request request() {
         return request;

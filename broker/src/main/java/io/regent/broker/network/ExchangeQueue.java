@@ -48,6 +48,11 @@ final class ExchangeQueue {
         unhandledBytes += exchange.frameBytes();
     }
 
+    /** Null if there is no request. */
+    Exchange head() {
+        return exchanges.peekFirst();
+    }
+
     /** The oldest request if it is completed; null otherwise. */
     Exchange completedHead() {
         Exchange head = exchanges.peekFirst();

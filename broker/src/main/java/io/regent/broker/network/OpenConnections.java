@@ -49,6 +49,10 @@ final class OpenConnections {
                 .sum();
     }
 
+    void abandonWaitingClients() {
+        open.values().forEach(one -> one.connection().abandonIfWaiting());
+    }
+
     int count(ListenerName listener) {
         return (int) open.values().stream()
                 .filter(one -> one.listener().name().equals(listener))

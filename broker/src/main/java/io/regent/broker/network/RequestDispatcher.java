@@ -76,6 +76,14 @@ final class RequestDispatcher {
         return true;
     }
 
+    /** Handles a request that never blocks on the connection's loop, so that it needs no handler thread. */
+    void handleOnLoop(Exchange exchange) {
+        Handling handling = new Handling(exchange);
+        if (!exchange.connection().laterOnEventLoop(handling::runHere)) {
+            exchange.releaseMemory();
+        }
+    }
+
     private boolean isQuick(Exchange exchange) {
         ApiKeys key = exchange.apiKey();
         return handler.isQuick(key)

@@ -298,6 +298,17 @@ public final class RequestServer implements AutoCloseable {
         LOG.info("Closed listener {} and its connections", name.value());
     }
 
+    /**
+     * Sets how far requests are served. While the broker is replaced, each call disconnects the clients whose requests wait, so it must be
+     * repeated. Any thread may call it after {@link #serve}; it never blocks.
+     */
+    public void setAvailability(Availability now) {
+        dispatchers.setAvailability(now);
+        if (now == Availability.REPLACED) {
+            connections.abandonWaitingClients();
+        }
+    }
+
     /** Direct memory of the connections' buffers that are in use. */
     long directMemoryBytes() {
         return allocator.pinnedDirectMemory();

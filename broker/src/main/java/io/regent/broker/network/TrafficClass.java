@@ -71,6 +71,10 @@ enum TrafficClass {
                         && CONTROLLER_CLIENT_ID.matcher(clientId).matches());
     }
 
+    static boolean isHeartbeat(ApiKeys key, String clientId) {
+        return key == ApiKeys.API_VERSIONS && HEARTBEAT_CLIENT_ID.equals(clientId);
+    }
+
     /** Without a regular expression, since it runs for each Fetch. */
     private static boolean isOfBroker(String clientId) {
         if (!clientId.startsWith(BROKER_PREFIX)) {

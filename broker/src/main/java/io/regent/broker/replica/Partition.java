@@ -353,6 +353,12 @@ public final class Partition {
      */
     public Appended appendAsLeader(
             MemoryRecords records, AppendOrigin origin, int requiredAcks, VerificationGuard guard) {
+        // This precedes the lock, for which a change of the role may wait behind a stalled append.
+        if (log.filter(own -> context.logs().stalls().refusesWrites(own.logDir()))
+                .isPresent()) {
+            throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " rejects writes to "
+                    + topicPartition + " while its disk is stalled");
+        }
         lock.readLock().lock();
         try {
             LeaderState state = leader.orElseThrow(this::notLeader);

@@ -55,6 +55,10 @@ public final class TestServer implements AutoCloseable {
                 config, config.listeners(), config.interBrokerListenerName(), config.controlPlaneListenerName());
     }
 
+    void setAvailability(Availability availability) {
+        server.setAvailability(availability);
+    }
+
     int port() {
         return server.boundPort(new ListenerName("PLAINTEXT"));
     }

@@ -33,6 +33,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  * @param live the ids of the brokers in the metadata
  * @param down the ids of the brokers that have replicas or belong to the local cluster, and are not in the metadata
  * @param unreachable why a live broker does not respond at its advertised address, by id
+ * @param reports what the live brokers know themselves
  */
 record ClusterHealth(
         Optional<Integer> controller,
@@ -40,7 +41,8 @@ record ClusterHealth(
         SortedSet<Integer> down,
         SortedMap<Integer, String> unreachable,
         List<DiskFailure> disks,
-        PartitionHealth partitions) {
+        PartitionHealth partitions,
+        HealthReports reports) {
 
     /**
      * @param topics reads the metadata of the topics to check
@@ -68,6 +70,8 @@ record ClusterHealth(
                 .ifPresent(local -> down.addAll(local.state().brokerPorts().keySet()));
         down.removeAll(live.keySet());
 
+        HealthReports reports = HealthReports.request(
+                live.values().stream().map(Contact::addressOf).toList(), destination.settings(), timeout);
         var caps = Maps.toMap(live.keySet(), id -> capsMinIsr(live.get(id), destination, timeout));
         SortedMap<Integer, String> unreachable = new TreeMap<>();
         caps.forEach((id, probe) -> Background.failureOf(probe)
@@ -86,7 +90,7 @@ record ClusterHealth(
         List<DiskFailure> disks = directories.keySet().stream()
                 .flatMap(id -> DiskFailure.of(id, directories.get(id).join(), partitions).stream())
                 .toList();
-        return new ClusterHealth(controller, List.copyOf(live.keySet()), down, unreachable, disks, judged);
+        return new ClusterHealth(controller, List.copyOf(live.keySet()), down, unreachable, disks, judged, reports);
     }
 
     /**
@@ -145,7 +149,9 @@ record ClusterHealth(
                 (id, reason) -> problems.add("cannot reach broker " + id + " at its advertised address " + reason));
         disks.stream().filter(DiskFailure::isProblem).forEach(disk -> problems.add(disk.clause()));
         problems.addAll(partitions.problems());
-        return problems;
+        problems.addAll(reports.stalls());
+        // A leader's own reasons are mostly consequences of the problems above.
+        return problems.isEmpty() ? reports.ofPartitions() : problems;
     }
 
     String summary() {

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
         name = "health",
         description = {
             "Check a cluster, and exit with 0 if it is healthy.",
-            "Exits with 1 if a broker is down or unreachable, a log directory with replicas has failed, there is no controller, a partition has no leader or is below"
-                    + " min.insync.replicas, or a local cluster's ZooKeeper does not respond. Under-replicated partitions are only a warning."
+            "Exits with 1 if a broker is down or unreachable, a log directory with replicas has failed, a disk has stalled, there is no controller, a partition has no leader, is below"
+                    + " min.insync.replicas or takes no writes for another reason that a broker reports, or a local cluster's ZooKeeper does not respond. Under-replicated partitions are only a warning."
         })
 public final class HealthCommand implements Callable<Integer> {
     /** One wait for the first broker, and one for all others. */
@@ -62,15 +62,20 @@ public final class HealthCommand implements Callable<Integer> {
             throw new CommandFailure(
                     "--broker-only needs the address of one broker: give --bootstrap-server HOST:PORT");
         }
-        try (Contact contact = Contact.first(destination, timeout)) {
-            return report(
-                    Optional.of("the broker at " + contact.address() + " serves clients"),
-                    List.of(),
-                    List.of(),
-                    Map.of());
+        HealthReports reports = HealthReports.request(destination.addresses(), destination.settings(), timeout);
+        List<String> problems = new ArrayList<>();
+        try {
+            Contact.first(destination, timeout).close();
         } catch (CommandFailure e) {
-            return report(Optional.empty(), List.of(e.getMessage()), List.of(), Map.of());
+            problems.add(e.getMessage());
         }
+        problems.addAll(reports.stalls());
+        return report(
+                Optional.of("the broker at " + destination.addresses().getFirst() + " serves clients")
+                        .filter(summary -> problems.isEmpty()),
+                problems,
+                List.of(),
+                Map.of());
     }
 
     private int checkCluster(Destination destination) {
@@ -80,6 +85,8 @@ public final class HealthCommand implements Callable<Integer> {
                 .filter(local -> local.state().hasZooKeeper())
                 .map(local -> Background.start(() -> hasQuorum(local))
                         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS));
+        // A broker that has been replaced is missing from the metadata, but may be among these addresses.
+        HealthReports ofAddresses = HealthReports.request(destination.addresses(), destination.settings(), wait);
         CompletableFuture<ClusterHealth> pending = Background.start(() -> {
                     options.requireRunning(destination);
                     return ClusterHealth.read(destination, wait, Contact::metadata);
@@ -91,6 +98,12 @@ public final class HealthCommand implements Callable<Integer> {
         Optional<Boolean> zooKeeper = pendingZooKeeper.map(CompletableFuture::join);
         List<String> problems =
                 new ArrayList<>(cluster.map(ClusterHealth::problems).orElseGet(() -> List.of(failure.orElseThrow())));
+        if (!problems.isEmpty()) {
+            problems.addAll(ofAddresses.stalls().stream()
+                    .filter(stall -> !problems.contains(stall))
+                    .distinct()
+                    .toList());
+        }
         if (!zooKeeper.orElse(true)) {
             problems.add("ZooKeeper at " + destination.local().orElseThrow().zooKeeperConnect()
                     + " does not respond, so no failover is possible");

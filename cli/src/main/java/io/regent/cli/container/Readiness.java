@@ -42,6 +42,9 @@ final class Readiness {
 
     /** Why the broker is not ready; empty if it is. Each call requests the missing topics, which may wait for more brokers. */
     Optional<String> obstacle() {
+        if (broker.hasStalledDisk()) {
+            return Optional.of("The disk of a log directory has stalled, and has not recovered yet");
+        }
         if (isAnnounced && !broker.liveBrokerIds().contains(broker.brokerId())) {
             return Optional.of(
                     "The controller has not reached this broker; brokers must be able to connect to the inter-broker listener among "

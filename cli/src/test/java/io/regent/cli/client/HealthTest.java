@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
+import io.regent.broker.api.routing.HealthReport;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.testing.TestPorts;
 import java.net.InetAddress;
@@ -17,6 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -163,7 +166,36 @@ class HealthTest {
                 new TreeSet<>(),
                 new TreeMap<>(),
                 DiskFailure.of(2, ofSecond, List.of(partition)).stream().toList(),
-                new PartitionHealth(1, List.of(), List.of(), List.of(), List.of()));
+                new PartitionHealth(1, List.of(), List.of(), List.of(), List.of()),
+                reports());
+    }
+
+    private static HealthReports reports(HealthReport... reports) {
+        return new HealthReports(
+                Stream.of(reports).map(CompletableFuture::completedFuture).toList());
+    }
+
+    private static List<String> problems(Optional<Integer> controller, HealthReport... reports) {
+        PartitionHealth inSync = new PartitionHealth(1, List.of(), List.of(), List.of(), List.of());
+        return new ClusterHealth(
+                        controller,
+                        List.of(1, 2),
+                        new TreeSet<>(),
+                        new TreeMap<>(),
+                        List.of(),
+                        inSync,
+                        reports(reports))
+                .problems();
+    }
+
+    @Test
+    void aStallIsAlwaysNamedAndALeadersOtherReasonsIfNothingElseIsWrong() {
+        HealthReport fenced = new HealthReport(false, List.of("broker 1 is fenced"));
+
+        assertThat(problems(Optional.of(1), HealthReport.NONE, fenced)).containsExactly("broker 1 is fenced");
+        assertThat(problems(Optional.empty(), fenced, HealthReport.ofStall(2)))
+                .containsExactly(
+                        "there is no active controller", "the disk of broker 2 has stalled, and has not recovered yet");
     }
 
     /** A partition on brokers 1 and 2, of which only the first is in sync. */
@@ -196,7 +228,13 @@ class HealthTest {
                 new PartitionHealth(1, List.of(), List.of(), List.of(new TopicPartition("t", 0)), List.of());
 
         assertThat(new ClusterHealth(
-                                Optional.of(1), List.of(1, 2), new TreeSet<>(), new TreeMap<>(), List.of(), catchingUp)
+                                Optional.of(1),
+                                List.of(1, 2),
+                                new TreeSet<>(),
+                                new TreeMap<>(),
+                                List.of(),
+                                catchingUp,
+                                reports())
                         .problems())
                 .isEmpty();
         assertThat(new ClusterHealth(
@@ -205,7 +243,8 @@ class HealthTest {
                                 new TreeSet<>(),
                                 new TreeMap<>(Map.of(2, "b:1 (unknown host)")),
                                 List.of(),
-                                catchingUp)
+                                catchingUp,
+                                reports())
                         .problems())
                 .containsExactly(
                         "there is no active controller",

@@ -2,6 +2,8 @@ package io.regent.broker.log;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ApiException;
@@ -17,6 +19,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
  * directories, producer-state limits, the counters of refused records and the newest batches. Any thread may call it.
  *
  * @param maxTransactionTimeoutMs the longest transaction timeout of a producer
+ * @param pendingWrites by log directory; see {@link #writesIn}
  */
 public record LogEnvironment(
         Time time,
@@ -26,7 +29,8 @@ public record LogEnvironment(
         ProducerStateManagerConfig producerConfig,
         LogValidator.MetricsRecorder refusals,
         TailCache tails,
-        PacedWrites pacedWrites) {
+        PacedWrites pacedWrites,
+        ConcurrentMap<String, PendingWrites> pendingWrites) {
 
     /** Creates an environment with a new {@link TailCache} and new {@link PacedWrites}. */
     public LogEnvironment(
@@ -44,7 +48,13 @@ public record LogEnvironment(
                 producerConfig,
                 refusals,
                 new TailCache(),
-                new PacedWrites(scheduler));
+                new PacedWrites(scheduler),
+                new ConcurrentHashMap<>());
+    }
+
+    /** The writes that show whether the disk of a log directory has stalled. */
+    public PendingWrites writesIn(String logDir) {
+        return pendingWrites.computeIfAbsent(logDir, any -> new PendingWrites());
     }
 
     /** Disk work that may fail. */

@@ -141,24 +141,26 @@ public final class LogMaintenance {
         synchronized (lock) {
             store.requireOpen();
             List<LogSegment> toDelete = retention.retired(store, watermarks);
-            if (toDelete.isEmpty()) {
-                return 0;
-            }
-            if (store.segments().numberOfSegments() == toDelete.size()) {
-                // A log always has an active segment.
-                roll(OptionalLong.empty());
-            }
-            long newStart = store.segments()
-                    .higherSegment(toDelete.getLast().baseOffset())
-                    .orElseThrow()
-                    .baseOffset();
-            // Raise the log start before deleting the files, so that no reader looks up an offset in them.
-            raiseLogStart(newStart, LogStartOffsetIncrementReason.SegmentDeletion);
-            LOG.info("Retention rule {} deletes {} segments of {}", retention, toDelete.size(), store.topicPartition());
-            store.remove(toDelete);
-            deleteSnapshots(toDelete);
-            return toDelete.size();
+            // This counts as a pending write, since appends wait for the lock.
+            return toDelete.isEmpty() ? 0 : store.writes().call(() -> remove(toDelete, retention));
         }
+    }
+
+    private int remove(List<LogSegment> toDelete, LogRetention retention) throws IOException {
+        if (store.segments().numberOfSegments() == toDelete.size()) {
+            // A log always has an active segment.
+            roll(OptionalLong.empty());
+        }
+        long newStart = store.segments()
+                .higherSegment(toDelete.getLast().baseOffset())
+                .orElseThrow()
+                .baseOffset();
+        // Raise the log start before deleting the files, so that no reader looks up an offset in them.
+        raiseLogStart(newStart, LogStartOffsetIncrementReason.SegmentDeletion);
+        LOG.info("Retention rule {} deletes {} segments of {}", retention, toDelete.size(), store.topicPartition());
+        store.remove(toDelete);
+        deleteSnapshots(toDelete);
+        return toDelete.size();
     }
 
     /** What a truncation did. */

@@ -212,13 +212,15 @@ public final class PartitionLog {
 
     private LogAppendInfo append(LogEnvironment.DiskWork<LogAppendInfo> work) {
         synchronized (lock) {
-            writeTopicId();
+            if (topicIdUnwritten) {
+                store.writes().run(this::writeTopicId);
+            }
             LogAppendInfo info = store.onDisk("appending", work);
             if (store.isFlushDue()) {
                 // Flush under the lock, which holds back the high watermark, so that consumers see these records only
                 // once they are on disk.
 
-                flush();
+                store.writes().run(this::flush);
             }
             return info;
         }

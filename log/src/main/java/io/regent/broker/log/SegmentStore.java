@@ -42,6 +42,8 @@ public final class SegmentStore {
     private final SegmentFiles files;
     private final AtomicInteger smallestIndexInterval;
 
+    private final PendingWrites writes;
+
     private volatile File dir;
     private volatile LogConfig config;
     private volatile long recoveryPoint;
@@ -62,6 +64,7 @@ public final class SegmentStore {
         this.topicPartition = LogDirNames.parse(dir);
         this.logDir = dir.getParent();
         this.environment = environment;
+        this.writes = environment.writesIn(logDir);
         this.segments = segments;
         this.files = new SegmentFiles(environment, segments);
         this.smallestIndexInterval = new AtomicInteger(config.indexInterval);
@@ -80,6 +83,11 @@ public final class SegmentStore {
      * @param rebuilt the segments below the recovery point whose indexes were rebuilt, and are not on disk yet
      */
     record LoadedLog(long logStartOffset, long recoveryPoint, LogOffsetMetadata end, List<LogSegment> rebuilt) {}
+
+    /** The unfinished writes of this log's directory. */
+    PendingWrites writes() {
+        return writes;
+    }
 
     TopicPartition topicPartition() {
         return topicPartition;

@@ -54,7 +54,8 @@ class TailCacheTest {
                 own.producerConfig(),
                 own.refusals(),
                 cache,
-                own.pacedWrites());
+                own.pacedWrites(),
+                own.pendingWrites());
         logs.add(LogLoader.open(
                 fixture.dir, LogFixture.config(), LogLoader.Checkpoints.NEW_LOG, shared, Optional.empty()));
         return logs.getLast();

@@ -2,6 +2,8 @@ package io.regent.view.cluster;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.base.Suppliers;
+import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.broker.metadata.MetadataSnapshot;
@@ -12,6 +14,7 @@ import io.regent.metadata.ForeignRate;
 import io.regent.view.reading.ClusterReadings;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
@@ -35,7 +39,11 @@ public final class ClusterJson implements AutoCloseable {
     /** A new controller reaches all brokers within this time, even in a large cluster. */
     private static final long ANNOUNCEMENT_MS = 10_000;
 
+    /** The search for obstacles looks at each partition, and the page polls four times as often. */
+    private static final Duration OBSTACLES_VALID = Duration.ofSeconds(1);
+
     private final BrokerInsight broker;
+    private final Supplier<HealthReport> health;
     private final ClusterHistory history;
     private final Terms terms;
     private final ClusterGauges gauges;
@@ -47,6 +55,7 @@ public final class ClusterJson implements AutoCloseable {
 
     public ClusterJson(BrokerInsight broker, ClusterReadings readings) {
         this.broker = broker;
+        this.health = Suppliers.memoizeWithExpiration(broker.health()::get, OBSTACLES_VALID);
         this.reassignments =
                 new ReassignmentsJson(broker.reassignments(), () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         this.history = new ClusterHistory(
@@ -97,6 +106,7 @@ public final class ClusterJson implements AutoCloseable {
             json.writeStringField("metadata", metadata(overview));
             controller(json, overview.snapshot());
             findings(json);
+            writeObstacles(json);
             brokers(json, overview, operations);
             partitions(json, overview, query);
             ReassignmentsJson.write(json, moving.join(), overview.snapshot());
@@ -215,6 +225,14 @@ public final class ClusterJson implements AutoCloseable {
             json.writeNumberField("since", term.get().sinceMs());
         }
         json.writeEndObject();
+    }
+
+    private void writeObstacles(JsonGenerator json) throws IOException {
+        json.writeArrayFieldStart("writeObstacles");
+        for (String obstacle : health.get().obstacles()) {
+            json.writeString(obstacle);
+        }
+        json.writeEndArray();
     }
 
     private void findings(JsonGenerator json) throws IOException {

@@ -55,6 +55,8 @@ public final class SocketPeerWatch implements PeerWatch {
     /** The number of the latest roll call, or 0. */
     private long rollCall;
 
+    private volatile boolean stalled;
+
     private Silence reportedSilence = Silence.NONE;
 
     private Consumer<Report> listener = report -> {};
@@ -82,7 +84,7 @@ public final class SocketPeerWatch implements PeerWatch {
         var periodic = loop.scheduleWithFixedDelay(
                 () -> {
                     long nowMs = nowMs();
-                    boolean resumed = pauses.wasPausedBefore(nowMs);
+                    boolean resumed = pauses.wasPausedBefore(nowMs) || stalled;
                     connections.values().forEach(peer -> {
                         if (resumed) {
                             peer.resumed(nowMs);
@@ -242,6 +244,14 @@ public final class SocketPeerWatch implements PeerWatch {
                     DeathReportLimit.MAX_REPORTS,
                     DeathReportLimit.WINDOW_MS / 1_000);
         }
+    }
+
+    /**
+     * While its own disk has stalled, this node treats itself as paused, and finds no further peer silent or hanging. The peers may share
+     * that disk's fate, and must not declare each other dead. Any thread.
+     */
+    public void setStalled(boolean now) {
+        stalled = now;
     }
 
     @Override

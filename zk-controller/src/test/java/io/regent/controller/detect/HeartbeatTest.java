@@ -137,6 +137,24 @@ class HeartbeatTest {
     }
 
     @Test
+    void aNodeWithAStalledDiskAccusesNobodyUntilAWholeTimeoutAfterTheStall() throws Exception {
+        try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(TIMEOUT_MS, TIMEOUT_MS));
+            watch.setStalled(true);
+            watch.start(reports::add);
+            watchBeside(healthy, 77);
+            respond(acceptHeartbeat());
+            assertThat(reports.poll(3 * TIMEOUT_MS, TimeUnit.MILLISECONDS)).isNull();
+
+            long endedNs = System.nanoTime();
+            watch.setStalled(false);
+
+            assertThat(next()).isNotNull();
+            assertThat(Duration.ofNanos(System.nanoTime() - endedNs)).isGreaterThan(Duration.ofMillis(TIMEOUT_MS / 2));
+        }
+    }
+
+    @Test
     void aPeerIsReachedOnlyWhileItResponds() throws Exception {
         watch("PLAINTEXT", new HeartbeatTimeouts(0, PATIENT_TIMEOUT_MS / 2));
         Socket watched = acceptHeartbeat();

@@ -6,7 +6,6 @@ import ch.qos.logback.classic.LoggerContext;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -40,11 +39,14 @@ public final class LogbackLoggers implements BrokerLoggers {
         LOG.warn("Changed the log level of {} to {}", name, logger.getEffectiveLevel());
     }
 
+    /** Whether this process logs through Logback. A program that embeds the broker may have no Logback at all. */
+    public static boolean isInUse() {
+        return LoggerFactory.getILoggerFactory().getClass().getName().equals("ch.qos.logback.classic.LoggerContext");
+    }
+
     private static LoggerContext context() {
-        ILoggerFactory factory = LoggerFactory.getILoggerFactory();
-        // Compared by name: a program that embeds the broker may have no Logback at all.
-        if (factory.getClass().getName().equals("ch.qos.logback.classic.LoggerContext")) {
-            return (LoggerContext) factory;
+        if (isInUse()) {
+            return (LoggerContext) LoggerFactory.getILoggerFactory();
         }
         throw new UnsupportedVersionException(
                 "This broker does not log through Logback, so its log levels cannot be read or changed");

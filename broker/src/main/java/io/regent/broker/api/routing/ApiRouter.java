@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 
@@ -58,12 +59,19 @@ public final class ApiRouter implements RequestHandler {
         private final Map<ApiKeys, RequestHandler> handlers = new EnumMap<>(ApiKeys.class);
 
         private FeatureGate features = FeatureGate.OPEN;
+        private Supplier<HealthReport> health = () -> HealthReport.NONE;
 
         private Builder() {}
 
         /** Sets the features that ApiVersions lists. */
         public Builder features(FeatureGate gate) {
             features = gate;
+            return this;
+        }
+
+        /** Sets the source of the report that ApiVersions gives to health checks. It must not block. */
+        public Builder health(Supplier<HealthReport> source) {
+            health = source;
             return this;
         }
 
@@ -91,7 +99,7 @@ public final class ApiRouter implements RequestHandler {
             all.putIfAbsent(ApiKeys.SASL_AUTHENTICATE, sasl);
             Set<ApiKeys> advertised = new HashSet<>(all.keySet());
             advertised.add(ApiKeys.API_VERSIONS);
-            all.putIfAbsent(ApiKeys.API_VERSIONS, new ApiVersionsHandler(advertised, features));
+            all.putIfAbsent(ApiKeys.API_VERSIONS, new ApiVersionsHandler(advertised, features, health));
             return new ApiRouter(all);
         }
     }

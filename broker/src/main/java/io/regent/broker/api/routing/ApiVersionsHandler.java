@@ -4,6 +4,7 @@ import io.regent.broker.group.FeatureGate;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -18,8 +19,10 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 final class ApiVersionsHandler implements RequestHandler {
     private final Set<ApiKeys> served;
     private final FeatureGate features;
+    private final Supplier<HealthReport> health;
 
-    ApiVersionsHandler(Set<ApiKeys> served, FeatureGate features) {
+    ApiVersionsHandler(Set<ApiKeys> served, FeatureGate features, Supplier<HealthReport> health) {
+        this.health = health;
         this.features = features;
         this.served = Set.copyOf(served);
     }
@@ -36,6 +39,9 @@ final class ApiVersionsHandler implements RequestHandler {
         } else {
             ApiVersionsResponse response = RequestHandler.versionsOf(served);
             features.describeIn(response.data(), body.version());
+            if (HealthReport.isWantedBy(body)) {
+                health.get().addTo(response.data());
+            }
             request.reply(response);
         }
     }

@@ -60,6 +60,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
 
     private final ControllerNode node;
     private final Consumer<Runnable> networkThreads;
+    private final Optional<SocketPeerWatch> peers;
     private final Optional<JitWarmUp> warmUp;
     private final MetadataCache metadata;
     private final Function<ListenerName, Node> self;
@@ -72,11 +73,13 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     private LocalControllerNode(
             ControllerNode node,
             Consumer<Runnable> networkThreads,
+            Optional<SocketPeerWatch> peers,
             Optional<JitWarmUp> warmUp,
             MetadataCache metadata,
             Function<ListenerName, Node> self) {
         this.node = node;
         this.networkThreads = networkThreads;
+        this.peers = peers;
         this.warmUp = warmUp;
         this.metadata = metadata;
         this.self = self;
@@ -142,6 +145,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         return new LocalControllerNode(
                 node,
                 networkThreads,
+                peers,
                 warmUp,
                 metadata,
                 listener -> node(registration.withEndpoints(nodeRegistration.advertised()), listener));
@@ -207,6 +211,16 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     /** As {@link ControllerNode#setIdleTopics}. */
     public void setIdleTopics(Supplier<Set<String>> idleTopics) {
         node.setIdleTopics(idleTopics);
+    }
+
+    /** As {@link SocketPeerWatch#setStalled}. */
+    public void setStalled(boolean stalled) {
+        peers.ifPresent(watch -> watch.setStalled(stalled));
+    }
+
+    /** The brokers that this node suspects. */
+    public Set<Integer> suspected() {
+        return node.status().suspected();
     }
 
     /** Makes this node a candidate in controller elections. */

@@ -1,5 +1,6 @@
 package io.regent.broker.cluster.insight;
 
+import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.feed.TopicSettings;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;
@@ -24,6 +25,8 @@ import org.apache.kafka.common.network.ListenerName;
  *
  * @param hosts the names and addresses under which the broker is known to clients
  * @param isServing whether the broker handles requests, and is not about to stop
+ * @param isStalled whether a disk of the broker has stalled
+ * @param health what keeps partitions from taking writes; it looks at each partition
  * @param listener the listener whose addresses are shown for brokers
  * @param metadata the cluster, as the controller announced it
  * @param sensors quotas, groups and connections; the other metrics are in Kafka's Yammer registry
@@ -41,6 +44,8 @@ public record BrokerInsight(
         String clusterId,
         Set<String> hosts,
         BooleanSupplier isServing,
+        BooleanSupplier isStalled,
+        Supplier<HealthReport> health,
         ListenerName listener,
         MetadataCache metadata,
         ControllerInsight controller,

@@ -46,6 +46,7 @@ public final class NodeRegistration implements AutoCloseable {
     private final BrokerRegistrar registrar;
     private final BrokerRegistrar preferred;
     private volatile boolean removed;
+    private volatile Standing standing = Standing.UNKNOWN;
     private volatile List<Endpoint> advertised = List.of();
 
     public NodeRegistration(BrokerConfig config, ClusterConnection cluster, ProcessEvidence evidence) {
@@ -107,10 +108,16 @@ public final class NodeRegistration implements AutoCloseable {
     }
 
     /** As {@link WriteFence#standingChanged}; a controller-only node has no writes to refuse. */
-    public void standingChanged(Standing standing) {
+    public void standingChanged(Standing now) {
+        standing = now;
         if (config.hasBrokerRole()) {
-            session.thread().execute(() -> fence.standingChanged(standing));
+            session.thread().execute(() -> fence.standingChanged(now));
         }
+    }
+
+    /** What was last passed to {@link #standingChanged}. Any thread. */
+    public Standing standing() {
+        return standing;
     }
 
     /** As {@link WriteFence#allowsWrites}. */

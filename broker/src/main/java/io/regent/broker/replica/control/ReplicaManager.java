@@ -14,6 +14,7 @@ import io.regent.broker.replica.ReplicaMetrics;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.ReplicationThrottles;
 import io.regent.broker.replica.TopicTraffic;
+import io.regent.broker.replica.WriteObstacles;
 import io.regent.broker.replica.fetcher.FetcherThread;
 import io.regent.broker.replica.fetcher.ReplicaFetchers;
 import io.regent.broker.replica.serving.Appends;
@@ -24,6 +25,7 @@ import io.regent.broker.replica.serving.RecordDeletion;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.port.UnreliablePeers;
 import io.regent.metadata.LeaderConfirmation;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -271,6 +273,11 @@ public final class ReplicaManager implements AutoCloseable {
     /** The replicas on this broker, whatever their role. */
     public PartitionRegistry partitions() {
         return partitions;
+    }
+
+    /** As {@link WriteObstacles#describe}. */
+    public List<String> writeObstacles(Set<Integer> suspected) {
+        return new WriteObstacles(context, partitions, suspected).describe();
     }
 
     public Appends appends() {

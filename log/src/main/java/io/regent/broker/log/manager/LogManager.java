@@ -28,6 +28,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -57,6 +58,7 @@ public final class LogManager implements AutoCloseable {
     private final LogDirFailures failures;
     private final LogEnvironment environment;
     private final LogDirectories directories;
+    private final DiskStalls stalls;
     private final LogPlacement placement = new LogPlacement();
     private final LogMoves moves;
     private final LogHousekeeping housekeeping;
@@ -90,6 +92,7 @@ public final class LogManager implements AutoCloseable {
                 settings.producers().toManagerConfig(),
                 refusals);
         this.directories = new LogDirectories(settings.logDirs(), environment);
+        this.stalls = new DiskStalls(directories, environment);
         this.housekeeping = new LogHousekeeping(this, directories, environment, settings);
         this.futures = new FutureLogs(environment, housekeeping::checkpointRecoveryPoints);
         this.moves = new LogMoves(this, lock, directories, housekeeping, futures, placement);
@@ -135,7 +138,7 @@ public final class LogManager implements AutoCloseable {
         futures.addAll(found.copies().values());
         damaged.putAll(found.damaged());
         previousBrokerEpoch = found.previousBrokerEpoch();
-        metrics.watch(allLogDirs(), dir -> liveLogDirs().contains(dir));
+        metrics.watch(allLogDirs(), dir -> liveLogDirs().contains(dir), stalls);
         LOG.info(
                 "Opened {} logs in {} ms",
                 found.logs().size(),
@@ -200,6 +203,10 @@ public final class LogManager implements AutoCloseable {
 
     public Collection<PartitionLog> allLogs() {
         return logs.all();
+    }
+
+    public DiskStalls stalls() {
+        return stalls;
     }
 
     /** Moves of logs between the directories. */
@@ -269,7 +276,9 @@ public final class LogManager implements AutoCloseable {
         PartitionLog created = environment.onDisk(
                 logDir,
                 () -> "creating the log of " + topicPartition,
-                () -> LogLoader.open(dir, config, LogLoader.Checkpoints.NEW_LOG, environment, topicId));
+                () -> environment
+                        .writesIn(logDir)
+                        .call(() -> LogLoader.open(dir, config, LogLoader.Checkpoints.NEW_LOG, environment, topicId)));
         LOG.info("Created the log of {} in {}", topicPartition, dir);
         return created;
     }
@@ -329,7 +338,7 @@ public final class LogManager implements AutoCloseable {
     public void truncateTo(Map<TopicPartition, Long> offsets) {
         Set<String> touched = new HashSet<>();
         try {
-            offsets.forEach((topicPartition, offset) -> getLog(topicPartition).ifPresent(log -> {
+            offsets.forEach((topicPartition, offset) -> change(topicPartition, log -> {
                 futures.truncate(topicPartition, offset, () -> {
                     long start = log.logStartOffset();
                     if (housekeeping.truncate(log, offset) == LogMaintenance.Truncated.FLUSHED) {
@@ -341,8 +350,14 @@ public final class LogManager implements AutoCloseable {
         } finally {
             // Write the checkpoint before any new append. After a crash, recovery would skip new records below a stale
             // recovery point.
-            touched.forEach(housekeeping::checkpointRecoveryPoints);
+            touched.forEach(dir -> environment.writesIn(dir).run(() -> housekeeping.checkpointRecoveryPoints(dir)));
         }
+    }
+
+    /** Changes a partition's log, if there is one, as a pending write of its directory. */
+    private void change(TopicPartition topicPartition, Consumer<PartitionLog> change) {
+        getLog(topicPartition)
+                .ifPresent(log -> environment.writesIn(log.logDir()).run(() -> change.accept(log)));
     }
 
     /**
@@ -351,7 +366,7 @@ public final class LogManager implements AutoCloseable {
      * @param logStartOffset the log start, if lower than {@code offset}
      */
     public void truncateFullyAndStartAt(TopicPartition topicPartition, long offset, OptionalLong logStartOffset) {
-        getLog(topicPartition).ifPresent(log -> {
+        change(topicPartition, log -> {
             long start = log.logStartOffset();
             long end = log.logEndOffset();
             futures.truncate(
@@ -388,7 +403,8 @@ public final class LogManager implements AutoCloseable {
                 try {
                     Optional<PartitionLog> log = takeOut(topicPartition);
                     log.ifPresent(gone::add);
-                    log.ifPresent(housekeeping::retireLog);
+                    log.ifPresent(
+                            found -> environment.writesIn(found.logDir()).run(() -> housekeeping.retireLog(found)));
                 } catch (RuntimeException e) {
                     failure = Optional.of(e);
                 }
@@ -414,7 +430,10 @@ public final class LogManager implements AutoCloseable {
      */
     private void forget(List<PartitionLog> gone) {
         housekeeping.cleaner().forget(gone);
-        gone.stream().map(PartitionLog::logDir).distinct().forEach(housekeeping::checkpointAll);
+        gone.stream()
+                .map(PartitionLog::logDir)
+                .distinct()
+                .forEach(dir -> environment.writesIn(dir).run(() -> housekeeping.checkpointAll(dir)));
     }
 
     /**

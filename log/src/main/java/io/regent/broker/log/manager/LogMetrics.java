@@ -43,17 +43,24 @@ final class LogMetrics {
      *
      * @param dirs absolute paths
      */
-    void watch(List<String> dirs, Predicate<String> isLive) {
+    void watch(List<String> dirs, Predicate<String> isLive, DiskStalls stalls) {
+        perManager.newGauge("StalledLogDirectoryCount", () -> stalls.stalled().size());
         perManager.newGauge(
                 "OfflineLogDirectoryCount",
                 () -> dirs.stream().filter(isLive.negate()).count());
         for (String dir : dirs) {
             perManager.newGauge("LogDirectoryOffline", () -> isLive.test(dir) ? 0 : 1, Map.of("logDirectory", dir));
+            perManager.newGauge(
+                    "LogDirectoryStalled", () -> stalls.stalled().contains(dir) ? 1 : 0, Map.of("logDirectory", dir));
         }
     }
 
     void unwatch(List<String> dirs) {
         perManager.removeMetric("OfflineLogDirectoryCount");
-        dirs.forEach(dir -> perManager.removeMetric("LogDirectoryOffline", Map.of("logDirectory", dir)));
+        perManager.removeMetric("StalledLogDirectoryCount");
+        for (String dir : dirs) {
+            perManager.removeMetric("LogDirectoryOffline", Map.of("logDirectory", dir));
+            perManager.removeMetric("LogDirectoryStalled", Map.of("logDirectory", dir));
+        }
     }
 }

@@ -11,6 +11,7 @@ import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.PausingSegment;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -123,6 +124,35 @@ class LogManagerTest {
         assertThat(values(found, 0)).containsExactly("1", "2");
         assertThat(found.topicId()).contains(id);
         assertThat(temp.resolve("a/.kafka_cleanshutdown")).doesNotExist();
+    }
+
+    /** The flush of the append stands for the disk, and the watch ticks meanwhile. */
+    @Test
+    void aStalledAppendMarksOnlyItsDirectoryUntilProbesHaveBeenQuickForLong() {
+        Properties flushEach = new Properties();
+        flushEach.put("flush.messages", "1");
+        topicConfigs.put(ORDERS.topic(), flushEach);
+        LogManager manager = start("a", "b");
+        PartitionLog log = manager.getOrCreate(ORDERS, Optional.empty(), true);
+        append(log, "1");
+        PausingSegment.firstOf(log).beforeFlush(() -> {
+            for (int tick = 0; tick < 2 * DiskStalls.TICKS_PER_TIMEOUT; tick++) {
+                manager.stalls().tick(true);
+            }
+        });
+
+        append(log, "2");
+
+        manager.stalls().tick(true);
+        assertThat(manager.stalls().stalled()).containsExactly(log.logDir());
+        await().pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> {
+                    manager.stalls().tick(false);
+                    return manager.stalls().stalled().isEmpty();
+                });
+        await().until(() -> Files.notExists(Path.of(log.logDir(), ".probe")));
+        assertThat(manager.liveLogDirs()).hasSize(2);
     }
 
     @Test

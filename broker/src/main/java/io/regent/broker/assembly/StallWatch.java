@@ -1,0 +1,118 @@
+package io.regent.broker.assembly;
+
+import io.regent.broker.RegentConfigs;
+import io.regent.broker.log.manager.DiskStalls;
+import io.regent.broker.network.Availability;
+import io.regent.common.EssentialThreads;
+import io.regent.controller.port.Standing;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Derives the broker's {@link Availability} from its {@link DiskStalls}. It has a thread of its own, since a stall can hold all threads
+ * of the scheduler.
+ */
+final class StallWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
+
+    private final DiskStalls stalls;
+    private final long timeoutMs;
+    private final long tickMs;
+    private final long hangTimeoutMs;
+    private final Supplier<Standing> standing;
+    private final Consumer<Availability> listener;
+    private final DeferredLogging logging = new DeferredLogging();
+    private volatile boolean closed;
+
+    private Availability availability = Availability.FULL;
+    private long stalledMs;
+
+    /**
+     * @param timeoutMs positive; see {@link RegentConfigs#DISK_STALL_TIMEOUT_MS_CONFIG}
+     * @param hangTimeoutMs see {@link RegentConfigs#HEARTBEAT_TIMEOUT_MS_CONFIG}
+     * @param listener is called at each tick, and must not block
+     */
+    StallWatch(
+            DiskStalls stalls,
+            long timeoutMs,
+            long hangTimeoutMs,
+            Supplier<Standing> standing,
+            Consumer<Availability> listener) {
+        this.stalls = stalls;
+        this.timeoutMs = timeoutMs;
+        this.tickMs = timeoutMs / DiskStalls.TICKS_PER_TIMEOUT;
+        this.hangTimeoutMs = hangTimeoutMs;
+        this.standing = standing;
+        this.listener = listener;
+    }
+
+    void start() {
+        Thread thread = Thread.ofPlatform().daemon().name("disk-watch").start(this::run);
+        EssentialThreads.current().watch(thread, () -> !closed);
+    }
+
+    private void run() {
+        try (logging) {
+            while (!closed) {
+                tick();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(tickMs));
+            }
+        }
+    }
+
+    private void tick() {
+        boolean replaced = isReplaced(standing.get(), stalledMs, hangTimeoutMs);
+        stalls.tick(replaced);
+        Set<String> dirs = stalls.stalled();
+        Availability next = dirs.isEmpty() ? Availability.FULL : replaced ? Availability.REPLACED : Availability.SILENT;
+        listener.accept(next);
+        if (next != availability) {
+            logging.defer(next != Availability.FULL);
+            log(next, dirs);
+        }
+        availability = next;
+        stalledMs = dirs.isEmpty() ? 0 : stalledMs + tickMs;
+    }
+
+    /**
+     * Whether other brokers take over this one's partitions. Kafka's controller does not act on a verdict. A node that decides alone
+     * leaves no report, so its verdict is assumed a quarter of its timeout after it is due.
+     */
+    static boolean isReplaced(Standing standing, long stalledMs, long hangTimeoutMs) {
+        boolean foundHanging = hangTimeoutMs > 0
+                && stalledMs > hangTimeoutMs + hangTimeoutMs / 4
+                && standing.controller() == Standing.ControllerKind.OTHER_REGENT_NODE;
+        return foundHanging || (standing.reported() && standing.controller() != Standing.ControllerKind.KAFKA);
+    }
+
+    private void log(Availability next, Set<String> dirs) {
+        if (availability == Availability.FULL) {
+            logging.run(() -> LOG.warn(
+                    "The disk of {} has stalled: a write has waited for more than {} ms. This broker does not respond to"
+                            + " heartbeats meanwhile, so that other brokers can take over",
+                    dirs,
+                    timeoutMs));
+        }
+        if (next == Availability.REPLACED) {
+            logging.run(() -> LOG.warn(
+                    "This broker counts as dead because of its stalled disk, and disconnects clients whose requests wait."
+                            + " It returns when the disk has been quick for {} ms",
+                    tickMs * DiskStalls.TICKS_TO_RETURN));
+        } else if (next == Availability.FULL) {
+            long lastedMs = stalledMs;
+            logging.run(() -> LOG.info(
+                    "The stall of the disk is over after about {} ms. This broker responds to heartbeats again",
+                    lastedMs));
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,85 @@
+package io.regent.broker.replica;
+
+import io.regent.broker.metadata.PartitionMetadata;
+import io.regent.broker.metadata.TopicMetadata;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Finds the partitions that cannot take a write with acks=all because of this broker's replica or of what it knows as their leader. Any
+ * thread may call it; it takes no lock.
+ *
+ * @param suspected the brokers that this node suspects
+ */
+public record WriteObstacles(PartitionContext context, PartitionRegistry partitions, Set<Integer> suspected) {
+    private enum Obstacle {
+        OFFLINE("its replica is offline, and still counts as in sync"),
+        NO_ROLE("it is named as the leader, but does not have that role"),
+        FENCED("it waits for the controller to confirm that it still leads"),
+        UNREAD_SETTINGS("it has not read the topic's configuration"),
+        UNDER_MIN_ISR("fewer replicas than min.insync.replicas are in sync"),
+        UNREACHED_MEMBER("it waits for a member of the ISR that is suspected or cut off");
+
+        private final String clause;
+
+        Obstacle(String clause) {
+            this.clause = clause;
+        }
+    }
+
+    /** One clause for each kind of obstacle. Takes about as long as a Metadata response for all topics. */
+    public List<String> describe() {
+        Map<Obstacle, Integer> counts = new EnumMap<>(Obstacle.class);
+        for (TopicMetadata topic : context.metadata().current().topics()) {
+            topic.partitions()
+                    .filter(announced -> announced.isr().contains(context.brokerId()))
+                    .flatMap(announced ->
+                            of(new TopicPartition(topic.name(), announced.partition()), announced).stream())
+                    .forEach(obstacle -> counts.merge(obstacle, 1, Integer::sum));
+        }
+        return counts.entrySet().stream()
+                .map(found -> "broker " + context.brokerId() + " holds up writes to " + found.getValue()
+                        + (found.getValue() == 1 ? " partition: " : " partitions: ") + found.getKey().clause)
+                .toList();
+    }
+
+    private Optional<Obstacle> of(TopicPartition id, PartitionMetadata announced) {
+        if (partitions.isOffline(id)) {
+            return Optional.of(Obstacle.OFFLINE);
+        }
+        if (announced.leader() != context.brokerId()) {
+            return Optional.empty();
+        }
+        Optional<Partition> partition = partitions.find(id);
+        Optional<LeaderState> leader = partition.flatMap(Partition::leaderState);
+        return leader.isEmpty() ? Optional.of(Obstacle.NO_ROLE) : ofLeader(partition.get(), leader.get());
+    }
+
+    private Optional<Obstacle> ofLeader(Partition partition, LeaderState leader) {
+        if (partition.isFenced()) {
+            return Optional.of(Obstacle.FENCED);
+        }
+        if (context.logs().hasProvisionalConfig(partition.topicPartition())) {
+            return Optional.of(Obstacle.UNREAD_SETTINGS);
+        }
+        if (partition.isUnderMinIsr()) {
+            return Optional.of(Obstacle.UNDER_MIN_ISR);
+        }
+        boolean waits = leader.isr().isr().stream()
+                .anyMatch(member -> member != context.brokerId() && isUnreached(member, leader));
+        return waits ? Optional.of(Obstacle.UNREACHED_MEMBER) : Optional.empty();
+    }
+
+    /** A follower behind a cut in one direction may still fetch, so it counts only while it lacks records. */
+    private boolean isUnreached(int member, LeaderState leader) {
+        FollowerState follower = leader.followers().getOrDefault(member, FollowerState.UNKNOWN);
+        return suspected.contains(member)
+                || !context.metadata().current().isAlive(member)
+                || (context.unreliablePeers().get().cutOff().contains(member)
+                        && follower.endOffsetValue() < leader.log().logEndOffset());
+    }
+}

@@ -108,7 +108,10 @@ record BrokerChanges(ControllerSettings settings, Term term) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         if (now.isLive(event.brokerId(), event.brokerEpoch())) {
             TopicDeletions.confirmed(builder, now, event);
+            // A reassignment waits for no offline replica, whether its directory failed before or after the request was
+            // sent.
             event.deleted()
+                    .plus(event.inFailedLogDirectory())
                     .forEach(partition -> PartitionStateDecider.hasStopped(builder, event.brokerId(), partition));
         }
         return builder.build();

@@ -324,7 +324,8 @@ final class Scenario {
                 new Event.StopReplicaResponseReceived(
                         Integer.parseInt(words.second()),
                         words.number("epoch", -1),
-                        Words.partitions(words.rest().subList(1, words.rest().size())));
+                        Words.partitions(words.rest().subList(1, words.rest().size())),
+                        partitionsOf(words, "failed"));
             case "logdirs" ->
                 new Event.LeaderAndIsrResponseReceived(
                         Integer.parseInt(words.second()),

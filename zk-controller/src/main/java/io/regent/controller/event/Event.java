@@ -189,8 +189,15 @@ public sealed interface Event {
      *
      * @param brokerEpoch the epoch of the broker when it responded; a response with a stale epoch is ignored
      * @param deleted the partitions whose log is gone; those that failed are left out, and stopped again when it restarts
+     * @param inFailedLogDirectory the partitions whose log could not be deleted for that reason; the broker does not serve them
      */
-    record StopReplicaResponseReceived(int brokerId, long brokerEpoch, PartitionSet deleted) implements Event {
+    record StopReplicaResponseReceived(
+            int brokerId, long brokerEpoch, PartitionSet deleted, PartitionSet inFailedLogDirectory) implements Event {
+
+        public StopReplicaResponseReceived(int brokerId, long brokerEpoch, PartitionSet deleted) {
+            this(brokerId, brokerEpoch, deleted, PartitionSet.EMPTY);
+        }
+
         @Override
         public boolean replacesOlder() {
             return false;

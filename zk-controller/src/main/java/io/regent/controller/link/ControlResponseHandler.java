@@ -149,10 +149,14 @@ final class ControlResponseHandler {
             return;
         }
         Set<PartitionId> failed = new HashSet<>();
+        PartitionSet.Builder inFailedLogDirectory = PartitionSet.builder();
         for (StopReplicaPartitionError each : response.partitionErrors()) {
             if (each.errorCode() != Errors.NONE.code()) {
                 PartitionId partition = new PartitionId(each.topicName(), each.partitionIndex());
                 failed.add(partition);
+                if (each.errorCode() == Errors.KAFKA_STORAGE_ERROR.code()) {
+                    inFailedLogDirectory.add(partition);
+                }
                 LOG.warn(
                         "[{}] broker {} responded to StopReplica for {} with {}",
                         term,
@@ -168,8 +172,9 @@ final class ControlResponseHandler {
             }
         }
         PartitionSet all = deleted.build();
-        if (!all.isEmpty()) {
-            publish(new Event.StopReplicaResponseReceived(broker.id(), broker.epoch(), all));
+        PartitionSet offline = inFailedLogDirectory.build();
+        if (!all.isEmpty() || !offline.isEmpty()) {
+            publish(new Event.StopReplicaResponseReceived(broker.id(), broker.epoch(), all, offline));
         }
     }
 

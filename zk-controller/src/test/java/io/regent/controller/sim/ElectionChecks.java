@@ -30,6 +30,9 @@ final class ElectionChecks {
     private final Map<Replica, SimLog> queriedLogs = new HashMap<>();
 
     private KnownBrokers handled = KnownBrokers.NONE;
+    /** How many terms had begun when {@link #handled} was written. */
+    private int handledAfterTerms;
+
     private long uncleanRequestedMs = Long.MIN_VALUE;
 
     private record Replica(PartitionId partition, int broker) {}
@@ -172,16 +175,19 @@ final class ElectionChecks {
 
     /** Kafka's controller misses a restart between two terms, and so does Regent's after a term of Kafka's. */
     private void registrationsHandled(KnownBrokers now) {
-        int terms = now.controllerEpoch() - handled.controllerEpoch();
+        int epochs = now.controllerEpoch() - handled.controllerEpoch();
+        // After an operator has restored an older epoch, several terms have the same one.
+        boolean isSameOrNextTerm = (epochs == 0 || epochs == 1) && znodes.terms() - handledAfterTerms <= 1;
         for (SimNode node : world.nodes().values()) {
             boolean handlesCrash = now.has(node.id(), node.registeredAfterCrashIn())
                     && handled.entry(node.id()).isPresent()
                     && !handled.has(node.id(), node.registeredAfterCrashIn());
-            if (handlesCrash && (terms == 0 || terms == 1)) {
+            if (handlesCrash && isSameOrNextTerm) {
                 znodes.states().forEach((partition, state) -> checkDecidedSinceCrash(node, partition, state));
             }
         }
         handled = now;
+        handledAfterTerms = znodes.terms();
     }
 
     private void checkDecidedSinceCrash(SimNode node, PartitionId partition, PartitionState state) {

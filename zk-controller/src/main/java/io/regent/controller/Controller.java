@@ -131,6 +131,11 @@ public final class Controller {
         return new Commits(decision, unregistered, idleTopics);
     }
 
+    /** Returns what may be announced of a term's first decision without waiting for its writes. */
+    public Announcements storedAnnouncement(Decision first) {
+        return BrokerNotifications.stored(first, unregistered);
+    }
+
     /**
      * Returns the announcement of the new controller and these live brokers. It can be sent before the rest of the
      * cluster is read.

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.slf4j.Logger;
@@ -26,20 +27,36 @@ public final class Calls {
 
     private Calls() {}
 
-    /** Passes the outcome of a call to one of two callbacks. An exception that a callback throws is logged. */
+    /**
+     * Passes the outcome of a call to one of two callbacks. An exception that a callback throws is logged. So is one that a stage of
+     * the call throws; it counts as a failure with {@code SYSTEMERROR}, so that nobody waits for the outcome forever.
+     */
     public static <T> void then(CompletableFuture<T> call, Consumer<T> onResult, Consumer<ZkFailure> onFailure) {
         var unused = call.whenComplete((result, thrown) -> {
             try {
                 if (thrown == null) {
                     onResult.accept(result);
                 } else {
-                    onFailure.accept(ZkFailure.of(thrown));
+                    onFailure.accept(asFailure(thrown));
                 }
             } catch (Throwable e) {
-                EssentialThreads.taskFailed(e);
-                LOG.error("Unexpected error while handling a response from ZooKeeper", e);
+                unexpected(e);
             }
         });
+    }
+
+    private static ZkFailure asFailure(Throwable thrown) {
+        Throwable cause = Errors.maybeUnwrapException(thrown);
+        if (cause instanceof ZkFailure failure) {
+            return failure;
+        }
+        unexpected(cause);
+        return new ZkFailure(Code.SYSTEMERROR, "/");
+    }
+
+    private static void unexpected(Throwable thrown) {
+        EssentialThreads.taskFailed(thrown);
+        LOG.error("Unexpected error while handling a response from ZooKeeper", thrown);
     }
 
     /** Makes one call for each item, with at most {@code window} in flight. The results have the order of the items. */

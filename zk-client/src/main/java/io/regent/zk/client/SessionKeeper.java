@@ -2,6 +2,7 @@ package io.regent.zk.client;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.apache.zookeeper.KeeperException.Code;
@@ -165,14 +166,20 @@ final class SessionKeeper {
     private void connected() {
         generation++;
         connected = true;
+        // A server older than 3.6 refuses a multi read. It must be the first request: the refusal overtakes the replies
+        // to
+        // earlier ones, and the client then closes the connection without reporting it.
+        Calls.then(handle.readAll(List.of("/")), root -> {}, this::firstCallFailed);
         // This server may lag behind the previous server. The sync makes later reads wait until it has caught up.
-        Calls.then(handle.sync("/"), synced -> listener.accepted(), failure -> {
-            if (failure.is(Code.SESSIONCLOSEDREQUIRESASLAUTH)) {
-                LOG.error(Refusals.LOGIN_REQUIRED);
-                listener.refused();
-            }
-        });
+        Calls.then(handle.sync("/"), synced -> listener.accepted(), this::firstCallFailed);
         listener.connected();
+    }
+
+    private void firstCallFailed(ZkFailure failure) {
+        if (failure.is(Code.SESSIONCLOSEDREQUIRESASLAUTH)) {
+            LOG.error(Refusals.LOGIN_REQUIRED);
+            listener.refused();
+        }
     }
 
     private void disconnected() {

@@ -17,6 +17,8 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.WatcherType;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * {@link ZkHandle} over ZooKeeper's own client. Thread-safe.
@@ -27,6 +29,8 @@ import org.apache.zookeeper.data.Stat;
  * to, since the servers of an ensemble may differ while it is upgraded.
  */
 final class ZooKeeperHandle implements ZkHandle {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperHandle.class);
 
     volatile SessionClient zooKeeper;
     private final ZkSecurity security;
@@ -313,8 +317,22 @@ final class ZooKeeperHandle implements ZkHandle {
             // With this reply the server closes the connection. The call can be repeated on the next one.
             zooKeeper.servers().foundOld();
             code = Code.CONNECTIONLOSS;
+        } else if (code == Code.SESSIONMOVED) {
+            leaveConnection();
         }
         ZkFailure failure = new ZkFailure(code, path);
         thread.execute(() -> future.completeExceptionally(failure));
+    }
+
+    /**
+     * Reconnects, which claims the session back from a server that has processed an old attempt to connect. Until then ZooKeeper
+     * refuses all writes, and a server older than 3.6 keeps the connection open if they are multis (ZOOKEEPER-2886).
+     */
+    private void leaveConnection() {
+        Servers servers = zooKeeper.servers();
+        servers.current().filter(Servers.Connection::established).ifPresent(connection -> {
+            LOG.warn("Another ZooKeeper server has claimed session 0x{}; reconnecting", Long.toHexString(sessionId()));
+            servers.leave(connection);
+        });
     }
 }

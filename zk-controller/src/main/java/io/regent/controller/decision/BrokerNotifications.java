@@ -102,6 +102,41 @@ public final class BrokerNotifications {
         return new Announcements(image, new TreeMap<>(), NewReplicas.NONE, new TreeMap<>(), metadata);
     }
 
+    /**
+     * What brokers may be sent of a term's first decision before any of it is durable: the partitions that it leaves as they are
+     * stored. The term before may have stored them without announcing them. If it changes no topic, that is the complete state.
+     */
+    public static Announcements stored(Decision first, OptionalInt unregistered) {
+        BrokerNotifications notifications = new BrokerNotifications(first, unregistered);
+        return first.delta().topics().isEmpty() ? notifications.remaining() : notifications.unchanged();
+    }
+
+    private Announcements unchanged() {
+        PartitionSet.Builder changed = PartitionSet.builder();
+        delta.partitions().forEachTopic(changed::addAll);
+        for (String name : delta.topics()) {
+            after.topic(name).filter(topic -> !isStored(topic)).ifPresent(changed::addAll);
+        }
+        after.deletions().keySet().forEach(name -> after.topic(name).ifPresent(changed::addAll));
+        PartitionSet withheld = changed.build();
+        ClusterImage image = after;
+        Parts parts = new Parts();
+        parts.updateMetadata(others, PartitionSet.lazily(() -> known(image).minus(withheld)));
+        others.stream()
+                .filter(image::hostsAny)
+                .forEach(broker -> parts.holdings(
+                        broker,
+                        PartitionSet.lazily(() -> holdings(image, broker).minus(withheld))));
+        return parts.build();
+    }
+
+    /** Whether the step leaves the topic's id and assignments as they are. */
+    private boolean isStored(TopicImage topic) {
+        return before.topic(topic.name())
+                .filter(was -> was.version() == topic.version())
+                .isPresent();
+    }
+
     Announcements none() {
         return new Parts().build();
     }

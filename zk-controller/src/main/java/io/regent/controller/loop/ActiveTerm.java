@@ -63,6 +63,7 @@ final class ActiveTerm {
     private final ComparisonTimer comparisonTimer;
     private final StateChangeLog stateChangeLog;
     private final PlanPacer pacer;
+    private final StoredStates storedStates;
     private final WarningThrottle warnings = new WarningThrottle();
 
     /** The topics whose creation is not durable yet. */
@@ -102,6 +103,7 @@ final class ActiveTerm {
             LoopPorts ports,
             Peers peers,
             AvoidedBrokers avoided,
+            StoredStates storedStates,
             CommitQueue.Delays delays,
             TermObserver observer,
             long recoveryTimeoutMs) {
@@ -111,6 +113,7 @@ final class ActiveTerm {
         this.ports = ports;
         this.peers = peers;
         this.avoided = avoided;
+        this.storedStates = storedStates;
         this.observer = observer;
         this.stateChangeLog = new StateChangeLog(term);
         this.pacer = new PlanPacer(term, ports, delays, this::add);
@@ -283,6 +286,9 @@ final class ActiveTerm {
         if (decision.response().filter(ActiveTerm::isFinalRefusal).isPresent()) {
             commits.confirmTerm(() -> {});
         }
+        if (decision.beginsTerm()) {
+            storedStates.firstDecided(() -> announce(core.storedAnnouncement(decision)));
+        }
         write(next, decision);
     }
 
@@ -367,6 +373,9 @@ final class ActiveTerm {
     }
 
     private void durable(Waiting event, Decision decision, int commitCount) {
+        if (decision.beginsTerm()) {
+            storedStates.firstDurable();
+        }
         observer.durable(decision, commitCount);
         pacer.durable(event.event(), decision);
         decision.followUps().queries().forEach(query -> ports.link().query(term, query));
@@ -424,7 +433,13 @@ final class ActiveTerm {
     }
 
     void committed(long ticket) {
+        storedStates.committed();
         commits.committed(ticket);
+    }
+
+    /** Whether the first decision is taken, but not all of it is durable and announced. */
+    boolean isTakingOver() {
+        return storedStates.isWaiting();
     }
 
     /** Ends the term: waiting clients are sent to the next controller, and nothing more is announced. */

@@ -61,11 +61,11 @@ import org.slf4j.LoggerFactory;
  *   <li>The node renews the term if only its image or its epoch is wrong: a commit has collided with another client's
  *       write, the store reports a stale image, or most brokers know a higher controller epoch. The node keeps
  *       {@code /controller} and starts the next term at once. Beyond {@link #MAX_RENEWALS} it resigns instead.
- *   <li>The node resigns and runs again after a back-off if a commit fails or has an unknown outcome, if another client
+ *   <li>The node resigns and runs again after a back-off if a commit fails or its outcome stays unknown, if another client
  *       changes {@code /controller} or {@code /controller_epoch}, if a decision is invalid, or if an exception is
  *       thrown.
- *   <li>The node resigns and lets other nodes go first if it cannot reach or serve the brokers, or if a broker cannot
- *       reach it.
+ *   <li>The node resigns and lets other nodes go first if it cannot reach or serve the brokers, if a broker cannot
+ *       reach it, or if loading takes too long.
  *   <li>The node resigns and follows if the witnesses report it as silent.
  * </ul>
  *
@@ -77,7 +77,7 @@ import org.slf4j.LoggerFactory;
  *       phases.
  *   <li>The loop submits no write and no announcement for a term that has ended, and ignores that term's late commit
  *       results and broker responses.
- *   <li>Every term loads its own image. A failed write is never repeated; the next term reads what took effect.
+ *   <li>Every term loads its own image. A refused write is never repeated; the next term reads what took effect.
  *   <li>If the node wins an election outside {@code CANDIDATE}, or while it is reported as silent, it resigns at once.
  *   <li>Every transition cancels the timers of the previous phase, except those that were set for any phase.
  *   <li>{@code CLOSED} is final.
@@ -103,6 +103,15 @@ public final class ControllerLoop {
     static final int MAX_RAISES = 9;
 
     private static final long RAISES_WINDOW_MS = 600_000;
+
+    /**
+     * How long a term may take to load the cluster, since the node may be unable to read a znode that others can. The limit doubles
+     * after each miss, so that a cluster of any size is loaded in the end.
+     */
+    static final long FIRST_LOAD_TIMEOUT_MS = 60_000;
+
+    /** For this long after a takeover that has failed in its writes, this node's terms announce the stored states first. */
+    private static final long FAILED_TAKEOVER_MS = 60_000;
 
     private final NodeSettings settings;
     private final LoopPorts ports;
@@ -135,6 +144,9 @@ public final class ControllerLoop {
     private ActiveTerm activeTerm;
     /** Producer ids below this may have been handed out in earlier terms of this node. */
     private long producerIdFloor;
+
+    private long loadTimeoutMs = FIRST_LOAD_TIMEOUT_MS;
+    private long storedFirstUntilMs = Long.MIN_VALUE;
 
     private final CompletableFuture<Integer> replacedByKRaft = new CompletableFuture<>();
 
@@ -270,6 +282,9 @@ public final class ControllerLoop {
         String reason = "the event loop failed: " + cause;
         if (activeTerm != null) {
             resignAndRunAgain(reason);
+        } else if (phase.is(Phase.ELECTED) || phase.is(Phase.ACTIVE)) {
+            // The failure has interrupted the start or the end of a term. The next election replaces its /controller.
+            candidate.runAfterBackoff();
         } else {
             candidate.electionFailed(reason);
         }
@@ -559,6 +574,7 @@ public final class ControllerLoop {
                 ports,
                 peers,
                 new AvoidedBrokers(ports, peers, this::unreliablePeers),
+                new StoredStates(phase::after, ports.timers().nowMs() < storedFirstUntilMs),
                 phase::after,
                 clock,
                 settings.controller().recoveryTimeoutMs());
@@ -566,6 +582,13 @@ public final class ControllerLoop {
         clock.elected(term);
         activeTerm.announceController(peers.live());
         peers.dead().forEach(this::replace);
+        phase.after(loadTimeoutMs, this::loadTimedOut);
+    }
+
+    private void loadTimedOut() {
+        String reason = "the cluster was not loaded within " + loadTimeoutMs + " ms";
+        loadTimeoutMs *= 2;
+        resignAndYield(reason);
     }
 
     private void loaded(StoreEvent.Loaded loaded) {
@@ -573,6 +596,7 @@ public final class ControllerLoop {
             return;
         }
         phase.enter(Phase.ACTIVE);
+        loadTimeoutMs = FIRST_LOAD_TIMEOUT_MS;
         for (String unreadable : loaded.unreadable()) {
             LOG.error("[{}] {}. The controller ignores it until it is repaired.", loaded.term(), unreadable);
         }
@@ -665,6 +689,9 @@ public final class ControllerLoop {
         ActiveTerm ended = activeTerm;
         activeTerm = null;
         producerIdFloor = Math.max(producerIdFloor, ended.image().producerIdFloor());
+        if (ended.isTakingOver()) {
+            storedFirstUntilMs = ports.timers().nowMs() + FAILED_TAKEOVER_MS;
+        }
         ended.end(reason);
         clock.ended();
     }

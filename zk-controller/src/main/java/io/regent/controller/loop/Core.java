@@ -21,6 +21,9 @@ interface Core {
 
     Iterator<Commit> commits(Decision decision);
 
+    /** Announces what a term's first decision leaves as it is stored. */
+    Announcements storedAnnouncement(Decision first);
+
     /** Announces the new controller to these brokers, before the cluster is loaded. */
     Announcements controllerAnnouncement(Collection<BrokerRegistration> live);
 
@@ -42,6 +45,11 @@ interface Core {
             @Override
             public Iterator<Commit> commits(Decision decision) {
                 return controller.commits(decision, Commits.isLargeFailover(decision) ? idleTopics.get() : Set.of());
+            }
+
+            @Override
+            public Announcements storedAnnouncement(Decision first) {
+                return controller.storedAnnouncement(first);
             }
 
             @Override

@@ -49,7 +49,8 @@ public interface CoordinationStore extends AutoCloseable {
 
     /**
      * Applies all of these writes or none, if the term is still current; only a {@link Write.DeleteTree} may be applied in
-     * several parts, in order. Without writes it only verifies that the term is current.
+     * several parts, in order. Without writes it only verifies that the term is current. If a reply is lost, the store finds out
+     * what took effect, and sends the rest again.
      *
      * <p>The outcome is {@link StoreEvent.Committed}, {@link StoreEvent.CommitFailed} or {@link StoreEvent.CommitCollided} with
      * this ticket. After the first commit of a term that failed or collided, later ones are reported as failed, or not at all if
@@ -63,7 +64,7 @@ public interface CoordinationStore extends AutoCloseable {
      */
     void renewTerm(Term term);
 
-    /** Deletes {@code /controller} if the term is still current. No outcome. */
+    /** Deletes {@code /controller} if this session still holds it, and repeats that after a failure. No outcome. */
     void resign(Term term);
 
     /**

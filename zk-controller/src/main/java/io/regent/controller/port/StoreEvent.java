@@ -116,7 +116,7 @@ public sealed interface StoreEvent {
     /** The writes with this ticket, and all earlier ones of the term, are durable. */
     record Committed(Term term, long ticket) implements StoreEvent {}
 
-    /** The writes with this ticket were refused, or their outcome is unknown. */
+    /** The writes with this ticket were refused, or their outcome could not be found out. */
     record CommitFailed(Term term, long ticket, String reason) implements StoreEvent {}
 
     /**

@@ -71,6 +71,11 @@ class InvalidDecisionTest extends LoopFixture {
         }
 
         @Override
+        public Announcements storedAnnouncement(Decision first) {
+            return sound.storedAnnouncement(first);
+        }
+
+        @Override
         public Announcements controllerAnnouncement(Collection<BrokerRegistration> live) {
             return sound.controllerAnnouncement(live);
         }

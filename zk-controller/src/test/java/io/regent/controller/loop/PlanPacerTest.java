@@ -188,6 +188,11 @@ class PlanPacerTest extends LoopFixture {
             }
 
             @Override
+            public Announcements storedAnnouncement(Decision first) {
+                return core.storedAnnouncement(first);
+            }
+
+            @Override
             public Announcements controllerAnnouncement(Collection<BrokerRegistration> live) {
                 return core.controllerAnnouncement(live);
             }

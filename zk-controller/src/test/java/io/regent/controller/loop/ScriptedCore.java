@@ -81,6 +81,11 @@ final class ScriptedCore implements Core {
     }
 
     @Override
+    public Announcements storedAnnouncement(Decision first) {
+        return announcement(first);
+    }
+
+    @Override
     public Announcements controllerAnnouncement(Collection<BrokerRegistration> live) {
         return new Announcements(
                 ClusterImage.of(live, List.of(), Set.of()),

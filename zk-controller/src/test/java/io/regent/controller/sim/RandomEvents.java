@@ -26,6 +26,8 @@ final class RandomEvents {
     private static final int LONGEST_PAUSE_MS = 9_000;
     private static final int LONGEST_OUTAGE_MS = 8_000;
 
+    private static final int LONGEST_LAG_MS = 1_500;
+
     private static final int LONGEST_STAGGER_MS = 1_500;
 
     /** Longer than an old leader may continue to accept writes. */
@@ -75,6 +77,10 @@ final class RandomEvents {
         if (!world.hasFixedTopics() && clock.oneIn(3)) {
             operators.happen();
         }
+        // Few of the other new topics meet a drained broker.
+        if (!world.storedPlan().marks().drained().isEmpty() && clock.oneIn(6)) {
+            create();
+        }
         restart();
         world.pass(clock.oneIn(5) ? clock.chance(4_000) : clock.chance(250));
     }
@@ -115,7 +121,7 @@ final class RandomEvents {
             case 7 -> expire();
             case 8 -> failServer();
             case 9 -> failEnsemble();
-            case 10 -> slowServer();
+            case 10 -> slowZooKeeper();
             case 11 -> cutLinks();
             case 12 -> breakLink();
             case 13 -> suspect();
@@ -431,9 +437,30 @@ final class RandomEvents {
         clock.after(ms, world.zooKeeper()::recover);
     }
 
+    private void slowZooKeeper() {
+        if (clock.oneIn(2)) {
+            slowServer();
+        } else {
+            slowDisks();
+        }
+    }
+
+    /** Half of the time the controller dies too, so that a takeover meets the slow replies. */
+    private void slowDisks() {
+        int ms = clock.chance(LONGEST_LAG_MS);
+        boolean exceedsSyncLimit = clock.oneIn(2);
+        world.trace()
+                .add("each write to ZooKeeper takes " + ms + " ms" + (exceedsSyncLimit ? ", and loses its reply" : ""));
+        world.zooKeeper().slowDown(ms, exceedsSyncLimit);
+        clock.after(clock.chance(LONGEST_OUTAGE_MS), () -> world.zooKeeper().slowDown(0, false));
+        if (clock.oneIn(2)) {
+            kill();
+        }
+    }
+
     private void slowServer() {
         SimServer server = server();
-        int ms = clock.chance(1_500);
+        int ms = clock.chance(LONGEST_LAG_MS);
         world.trace().add("ZooKeeper " + server + " is behind by " + ms + " ms");
         server.lagBy(ms);
         clock.after(clock.chance(10_000), () -> server.lagBy(0));

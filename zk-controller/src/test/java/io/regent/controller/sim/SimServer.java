@@ -97,6 +97,10 @@ final class SimServer {
 
     void stop() {
         up = false;
+        breakConnections();
+    }
+
+    void breakConnections() {
         List.copyOf(connections).forEach(connection -> connection.breakOff(false));
     }
 

@@ -535,7 +535,7 @@ final class SimWorld implements AutoCloseable {
         producers.idleFor(0);
         network.setLossy(false);
         zooKeeper.recover();
-        zooKeeper.servers().forEach(server -> server.lagBy(0));
+        zooKeeper.slowDown(0, false);
         check(FinalRecovery.await(this));
     }
 

@@ -40,6 +40,8 @@ public final class SimZooKeeper {
     private long lastSession = 0x1000;
     private boolean leading = true;
     private int keptSessions;
+    /** The time after each change at which all connections break; 0 if they do not. */
+    private int breaksAfterMs;
 
     /** A committed transaction of this session; its request is answered when it is applied. */
     record Txn(long zxid, long session, List<SimTree.Change> changes, SimRequest<?> request) {}
@@ -164,8 +166,21 @@ public final class SimZooKeeper {
         log.add(txn);
         if (!txn.changes().isEmpty()) {
             observers.forEach(observer -> observer.accept(txn));
+            if (breaksAfterMs > 0) {
+                clock.after(breaksAfterMs, () -> servers.forEach(SimServer::breakConnections));
+            }
         }
         servers.forEach(server -> server.follow(log.size()));
+    }
+
+    /**
+     * Makes all servers apply and answer each write this late, as slow disks do; 0 ends that.
+     *
+     * @param exceedsSyncLimit whether each change also costs an election, which breaks all connections before the reply is sent
+     */
+    void slowDown(int syncMs, boolean exceedsSyncLimit) {
+        servers.forEach(server -> server.lagBy(syncMs));
+        breaksAfterMs = exceedsSyncLimit ? syncMs * 4 / 5 : 0;
     }
 
     /** Writes as an operator's tool does; all operations are committed at once, or none. */

@@ -3,55 +3,110 @@ package io.regent.controller.zk.store;
 import io.regent.controller.Term;
 import io.regent.controller.decision.Write;
 import io.regent.controller.port.StoreEvent;
+import io.regent.metadata.znode.CommitCountZnode;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.zk.client.Calls;
+import io.regent.zk.client.Retry;
 import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Writes the commits of one term in order, with several in flight. Each is a multi that starts with a check of
- * {@code /controller_epoch}.
+ * Writes the commits of one term in order, with several in flight. Each is one or more multis, which check
+ * {@code /controller_epoch} and raise the {@link CommitCounter}. Session's thread only.
  *
- * <p>A commit whose reply is lost fails and is never repeated: the next term reads whether it took effect. After a failure no
- * later commit is sent, and those that wait are reported as failed. Commits already in flight may still take effect, and are not
- * reported. Session's thread only.
+ * <pre>
+ * OPENING to
+ *   WRITING     when the counter is read, or found unusable
+ * WRITING to
+ *   IN_DOUBT    when a reply is lost; the replies to all calls made so far are ignored from then on
+ * IN_DOUBT to
+ *   WRITING     when the counter is read again: the multis that it has counted are confirmed, and the others are sent again
+ * Any state to
+ *   FAILED      when ZooKeeper refuses a commit, the outcome of one cannot be found out, or the term ends
+ * </pre>
+ *
+ * <p>In {@code FAILED} nothing is sent, and the commits that wait are reported as failed. Those in flight may still take effect,
+ * and are not reported.
  */
 final class Committer {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
+
+    /**
+     * The most replies that may be lost while no multi takes effect. The commit itself may be the cause: a server closes the
+     * connection on a request above its size limit.
+     */
+    static final int MAX_LOSSES = 5;
+
+    private enum State {
+        OPENING,
+        WRITING,
+        IN_DOUBT,
+        FAILED
+    }
+
+    private final ZkSession session;
     private final ZkHandle handle;
     private final Term term;
     private final int maxInFlight;
     private final Consumer<StoreEvent> listener;
     private final WriteExpansion expansion;
+    /** The commits of which nothing is sent yet. The first may be in its look-up. */
     private final Deque<Waiting> waiting = new ArrayDeque<>();
 
-    private int inFlight;
+    private final Deque<Multi> unconfirmed = new ArrayDeque<>();
+
+    private State state = State.OPENING;
+    private Optional<CommitCounter> counter = Optional.empty();
+    /** Raised to ignore the outcomes of all calls made so far. */
+    private int round;
+
+    private int losses;
+    private long doubtSinceMs;
     /** The number of writes requested since the committer was last idle. */
     private int writesInARow;
 
     private boolean expanding;
-    private String failure;
+    private String failure = "";
 
     private record Waiting(long ticket, List<Write> writes) {}
 
-    /** The number of a commit's multis that are still in flight. */
-    private static final class Progress {
-        private int open;
-    }
+    /** @param ops all operations as they are sent, each time */
+    private record Multi(Waiting commit, List<Op> ops, boolean endsCommit) {}
 
-    Committer(ZkHandle handle, Term term, int maxInFlight, Consumer<StoreEvent> listener) {
+    Committer(ZkSession session, ZkHandle handle, Term term, Consumer<StoreEvent> listener) {
+        this.session = session;
         this.handle = handle;
         this.term = term;
-        this.maxInFlight = maxInFlight;
+        this.maxInFlight = session.settings().maxInFlight();
         this.listener = listener;
         this.expansion = new WriteExpansion(handle, maxInFlight);
+    }
+
+    /** Reads the counter, for which commits wait. */
+    void open() {
+        if (state == State.OPENING) {
+            call(
+                    CommitCounter.open(handle, term),
+                    opened -> {
+                        counter = opened;
+                        state = State.WRITING;
+                    },
+                    lost -> Retry.schedule(session, this::open));
+        }
     }
 
     Term term() {
@@ -66,7 +121,7 @@ final class Committer {
 
     /** Whether no commit is waiting or in flight. */
     boolean isIdle() {
-        return waiting.isEmpty() && inFlight == 0 && !expanding;
+        return waiting.isEmpty() && unconfirmed.isEmpty();
     }
 
     /** The number of writes requested since the committer was last idle. */
@@ -76,81 +131,168 @@ final class Committer {
 
     /** Fails all waiting and future commits. */
     void stop(String reason) {
-        if (failure == null) {
-            failure = reason;
+        if (state != State.FAILED) {
+            enterFailed(reason);
         }
         pump();
     }
 
+    /** Passes on the outcome of a call unless it is ignored by then, and continues with the waiting commits. */
+    private <T> void call(CompletableFuture<T> call, Consumer<T> onResult, Consumer<ZkFailure> onFailure) {
+        int madeIn = round;
+        Calls.then(
+                call,
+                result -> inRound(madeIn, () -> onResult.accept(result)),
+                refusal -> inRound(madeIn, () -> onFailure.accept(refusal)));
+    }
+
+    private void inRound(int madeIn, Runnable task) {
+        if (madeIn == round) {
+            task.run();
+            pump();
+        }
+    }
+
     private void pump() {
-        while (failure != null && !waiting.isEmpty()) {
+        while (state == State.FAILED && !waiting.isEmpty()) {
             listener.accept(new StoreEvent.CommitFailed(term, waiting.remove().ticket(), failure));
         }
-        while (failure == null && !expanding && inFlight < maxInFlight && !waiting.isEmpty()) {
-            begin(waiting.remove());
+        while (state == State.WRITING && !expanding && unconfirmed.size() < maxInFlight && !waiting.isEmpty()) {
+            begin(waiting.getFirst().writes());
         }
     }
 
     /**
-     * Sends a commit, after looking up any znodes that its writes depend on. The look-up follows all earlier writes, so
-     * that it sees their effect. Later commits wait until it is done.
+     * Sends the first waiting commit, after looking up any znodes that its writes depend on. The look-up follows all earlier
+     * writes, so that it sees their effect. Later commits wait until it is done.
      */
-    private void begin(Waiting next) {
-        if (!WriteExpansion.isNeeded(next.writes())) {
-            send(next.ticket(), List.of(WriteExpansion.direct(next.writes())));
+    private void begin(List<Write> writes) {
+        if (!WriteExpansion.isNeeded(writes)) {
+            send(waiting.remove(), List.of(WriteExpansion.direct(writes)));
             return;
         }
         expanding = true;
-        Calls.then(
-                expansion.expand(next.writes()),
+        call(
+                expansion.expand(writes),
                 multis -> {
                     expanding = false;
-                    send(next.ticket(), multis);
-                    pump();
+                    send(waiting.remove(), multis);
                 },
-                lookupFailure -> {
-                    expanding = false;
-                    failed(next.ticket(), lookupFailure);
-                });
+                this::failed);
     }
 
-    private void send(long ticket, List<List<Op>> multis) {
-        if (failure != null) {
-            listener.accept(new StoreEvent.CommitFailed(term, ticket, failure));
+    private void send(Waiting commit, List<List<Op>> multis) {
+        for (int i = 0; i < multis.size(); i++) {
+            List<Op> ops = new ArrayList<>(multis.get(i).size() + 2);
+            ops.add(Op.check(ControllerEpochZnode.PATH, term.epochVersion()));
+            counter.ifPresent(present -> ops.add(present.raise(unconfirmed.size())));
+            ops.addAll(multis.get(i));
+            unconfirmed.add(new Multi(commit, ops, i == multis.size() - 1));
+            call(handle.multi(ops), written -> confirmOldest(), this::failed);
+        }
+    }
+
+    private void confirmOldest() {
+        Multi multi = unconfirmed.remove();
+        counter.ifPresent(CommitCounter::confirm);
+        losses = 0;
+        if (multi.endsCommit()) {
+            listener.accept(new StoreEvent.Committed(term, multi.commit().ticket()));
+        }
+    }
+
+    /** The oldest call has failed: a multi, or the look-up that follows them. */
+    private void failed(ZkFailure refusal) {
+        if (refusal.outcomeUnknown()) {
+            doubt(refusal);
+        } else {
+            failOldest(describe(refusal), isCollision(refusal));
+        }
+    }
+
+    private void doubt(ZkFailure cause) {
+        boolean canFindOut = unconfirmed.isEmpty()
+                || (counter.isPresent() && unconfirmed.stream().noneMatch(Committer::createsTopicWithoutId));
+        if (!canFindOut || ++losses > MAX_LOSSES) {
+            giveUp(cause.getMessage());
             return;
         }
-        Progress progress = new Progress();
-        progress.open = multis.size();
-        for (List<Op> multi : multis) {
-            List<Op> guarded = new ArrayList<>(multi.size() + 1);
-            guarded.add(Op.check(ControllerEpochZnode.PATH, term.epochVersion()));
-            guarded.addAll(multi);
-            inFlight++;
-            Calls.then(
-                    handle.multi(guarded),
-                    written -> {
-                        inFlight--;
-                        if (--progress.open == 0 && failure == null) {
-                            listener.accept(new StoreEvent.Committed(term, ticket));
-                        }
-                        pump();
-                    },
-                    refusal -> {
-                        inFlight--;
-                        failed(ticket, refusal);
-                    });
+        LOG.info("[{}] lost the reply to a commit; reading whether it took effect: {}", term, cause.getMessage());
+        state = State.IN_DOUBT;
+        round++;
+        expanding = false;
+        doubtSinceMs = session.thread().nowMs();
+        resolveLater();
+    }
+
+    /** The topic cache may read such a topic before its commit is confirmed, and would then give it another provisional id. */
+    private static boolean createsTopicWithoutId(Multi multi) {
+        return multi.commit().writes().stream()
+                .anyMatch(write -> write instanceof Write.Create create
+                        && create.provisionalId().isPresent());
+    }
+
+    private void resolveLater() {
+        int doubted = round;
+        Retry.schedule(session, () -> inRound(doubted, this::resolve));
+    }
+
+    private void resolve() {
+        int limitMs = session.settings().sessionTimeoutMs();
+        if (session.thread().nowMs() - doubtSinceMs > limitMs) {
+            giveUp("ZooKeeper has not responded for " + limitMs + " ms");
+        } else if (!session.isConnected()) {
+            resolveLater();
+        } else if (unconfirmed.isEmpty()) {
+            state = State.WRITING;
+        } else {
+            call(counter.orElseThrow().readApplied(handle, unconfirmed.size()), this::resolved, lost -> resolveLater());
         }
     }
 
-    private void failed(long ticket, ZkFailure refusal) {
-        if (failure == null) {
-            failure = describe(refusal);
-            listener.accept(
-                    isCollision(refusal)
-                            ? new StoreEvent.CommitCollided(term, ticket, failure)
-                            : new StoreEvent.CommitFailed(term, ticket, failure));
+    private void resolved(OptionalInt applied) {
+        if (applied.isEmpty()) {
+            giveUp("another client has changed " + CommitCountZnode.PATH);
+            return;
         }
-        pump();
+        state = State.WRITING;
+        for (int i = 0; i < applied.getAsInt(); i++) {
+            confirmOldest();
+        }
+        for (Multi multi : unconfirmed) {
+            call(handle.multi(multi.ops()), written -> confirmOldest(), this::repetitionFailed);
+        }
+    }
+
+    /** If the counter has moved on, the first copy of the multi has probably arrived after all. */
+    private void repetitionFailed(ZkFailure refusal) {
+        if (refusal.is(Code.BADVERSION) && refusal.path().equals(CommitCountZnode.PATH)) {
+            doubt(refusal);
+        } else {
+            failed(refusal);
+        }
+    }
+
+    private void giveUp(String cause) {
+        failOldest("its outcome is unknown: " + cause, false);
+    }
+
+    private void failOldest(String reason, boolean collided) {
+        Waiting oldest = unconfirmed.isEmpty()
+                ? waiting.remove()
+                : unconfirmed.getFirst().commit();
+        enterFailed(reason);
+        listener.accept(
+                collided
+                        ? new StoreEvent.CommitCollided(term, oldest.ticket(), reason)
+                        : new StoreEvent.CommitFailed(term, oldest.ticket(), reason));
+    }
+
+    private void enterFailed(String reason) {
+        state = State.FAILED;
+        failure = reason;
+        round++;
+        unconfirmed.clear();
     }
 
     /** Whether the commit conflicted with another writer's change while the term was still valid. */
@@ -163,9 +305,6 @@ final class Committer {
     }
 
     private String describe(ZkFailure refusal) {
-        if (refusal.outcomeUnknown()) {
-            return "its outcome is unknown: " + refusal.getMessage();
-        }
         if (refusal.is(Code.BADVERSION) && refusal.path().equals(ControllerEpochZnode.PATH)) {
             return "the term is fenced: " + ControllerEpochZnode.PATH + " is no longer at version "
                     + term.epochVersion();

@@ -112,6 +112,10 @@ final class ControllerElection {
         });
     }
 
+    boolean isRunning() {
+        return running;
+    }
+
     void reconnected() {
         if (onReconnect != null) {
             Runnable resume = onReconnect;

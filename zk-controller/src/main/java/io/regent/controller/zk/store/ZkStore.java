@@ -67,6 +67,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     private final SilenceReporter silence;
     private final DeletionMarkers deletionMarkers;
     private final ControllerListing listing;
+    private final OwnControllerZnode ownZnode;
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.controller", "KafkaController");
 
     private Consumer<StoreEvent> listener = event -> {};
@@ -101,6 +102,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         this.topicCache = new TopicCache(session, badZnodes, newTopicId, new CacheListener());
         this.deletionMarkers = new DeletionMarkers(topicCache, this::report);
         this.listing = new ControllerListing(session);
+        this.ownZnode = new OwnControllerZnode(session, () -> !closed && committer == null && !election.isRunning());
         this.silence = new SilenceReporter(session, brokerId);
         this.watches = new ControllerWatches(
                 session,
@@ -246,8 +248,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             // Remove the listing first, so that the next controller never sees it. Use a separate multi, so that
             // /controller is removed even if the listing is already gone.
             listing.removal().forEach(op -> remove(guarded(term.epochVersion(), List.of(op))));
-            // If the removal fails, the next election of this session replaces the znode.
-            remove(guarded(term.epochVersion(), List.of(Op.delete(ControllerZnode.PATH, -1))));
+            ownZnode.remove(term.epochVersion());
         });
     }
 
@@ -356,6 +357,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         topicCache.removeMetrics();
         session.thread().execute(() -> {
             closed = true;
+            stopCommits();
             watches.stop();
             listing.close();
             topicCache.close();
@@ -408,10 +410,14 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         report(new StoreEvent.SessionExpired());
     }
 
-    private void endTerm() {
+    private void stopCommits() {
         if (committer != null) {
             committer.stop("the term has ended");
         }
+    }
+
+    private void endTerm() {
+        stopCommits();
         committer = null;
         history = Optional.empty();
         committing.clear();
@@ -472,9 +478,11 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             }
             badZnodes.resolved(ControllerEpochZnode.PATH);
             session.handle().ifPresent(handle -> {
-                committer = new Committer(handle, term, session.settings().maxInFlight(), ZkStore.this::written);
+                stopCommits();
+                committer = new Committer(session, handle, term, ZkStore.this::written);
                 history = Optional.empty();
                 report(new StoreEvent.Elected(term));
+                committer.open();
                 loadHistory(handle, term);
                 topicCache.takeOver();
             });
@@ -488,6 +496,8 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         @Override
         public void failed(String reason) {
             report(new StoreEvent.ElectionFailed(reason));
+            // The election would have replaced a znode that is left from an ended term.
+            ownZnode.removeIfUnused();
         }
     }
 

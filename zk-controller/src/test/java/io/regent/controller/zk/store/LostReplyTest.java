@@ -1,6 +1,7 @@
 package io.regent.controller.zk.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.Term;
@@ -9,10 +10,14 @@ import io.regent.controller.event.Event;
 import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.CommitCountZnode;
 import io.regent.zk.client.ZkFixture;
+import io.regent.zk.client.ZooKeeperSession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.junit.jupiter.api.Test;
 
@@ -47,29 +52,133 @@ class LostReplyTest extends LossyStore {
         assertThat(proxy.losses()).isEqualTo(12);
     }
 
-    @Test
-    void aCommitWhoseReplyIsLostFailsAndIsNotRepeated() throws Exception {
+    /** Wins, and waits until the term writes without further preparation. */
+    private Term winAndWrite() {
         Term term = win();
-        proxy.loseNextMulti();
+        store.commit(term, -1, List.of());
+        probe.awaitEvent(StoreEvent.Committed.class);
+        probe.forget();
+        return term;
+    }
 
-        store.commit(term, 3, List.of(new Write.Create("/brokers/topics/t", ZkFixture.bytes("{}"))));
-
-        StoreEvent.CommitFailed failed = probe.awaitEvent(StoreEvent.CommitFailed.class);
-        assertThat(failed.ticket()).isEqualTo(3);
-        assertThat(failed.reason()).contains("outcome is unknown");
-        assertThat(zk.read("/brokers/topics/t")).as("it took effect").isEqualTo("{}");
-        assertThat(zk.stat("/brokers/topics/t").getVersion()).isZero();
+    private static List<Write> create(String name) {
+        return List.of(new Write.Create("/" + name, ZkFixture.bytes("{}")));
     }
 
     @Test
-    void noCommitIsReportedAsDurableAfterALostReply() {
-        Term term = win();
+    void aCommitWhoseReplyIsLostIsConfirmedAndNotAppliedTwice() throws Exception {
+        zk.create("/t", "old");
+        Term term = winAndWrite();
         proxy.loseNextMulti();
-        for (int ticket = 0; ticket < 30; ticket++) {
-            store.commit(term, ticket, List.of(new Write.Create("/brokers/topics/t" + ticket, new byte[0])));
+
+        store.commit(term, 3, List.of(new Write.Set("/t", ZkFixture.bytes("new"), Write.ANY_VERSION)));
+
+        assertThat(probe.awaitEvent(StoreEvent.Committed.class).ticket()).isEqualTo(3);
+        assertThat(proxy.losses()).isEqualTo(1);
+        assertThat(zk.stat("/t").getVersion()).isEqualTo(1);
+    }
+
+    @Test
+    void commitsAreConfirmedInOrderAlthoughEachConnectionLosesAReply() throws Exception {
+        Term term = winAndWrite();
+        proxy.loseNext(OpCode.multi, 3);
+
+        for (int ticket = 0; ticket < 60; ticket++) {
+            String path = "/t" + ticket;
+            store.commit(term, ticket, ticket % 7 == 3 ? List.of(new Write.Ensure(path)) : create("t" + ticket));
         }
-        probe.awaitEvent(StoreEvent.CommitFailed.class, failed -> failed.ticket() == 29);
+
+        probe.awaitEvent(StoreEvent.Committed.class, committed -> committed.ticket() == 59);
+        assertThat(proxy.losses()).isEqualTo(3);
+        assertThat(probe.all(StoreEvent.Committed.class))
+                .extracting(StoreEvent.Committed::ticket)
+                .isEqualTo(LongStream.range(0, 60).boxed().toList());
+        assertThat(zk.admin.getChildren("/", false))
+                .filteredOn(name -> name.startsWith("t"))
+                .hasSize(60);
+    }
+
+    @Test
+    void aCommitThatNeverArrivedIsSentAgain() throws Exception {
+        Term term = winAndWrite();
+        proxy.partition();
+        store.commit(term, 0, create("t"));
+        await().until(() -> session.state() == ZooKeeperSession.State.CONNECTING);
+        proxy.restore();
+
+        probe.awaitEvent(StoreEvent.Committed.class);
+        assertThat(zk.exists("/t")).isTrue();
+    }
+
+    @Test
+    void aRefusalWhoseReplyIsLostIsNotTakenForSuccess() throws Exception {
+        zk.create("/t", "another");
+        Term term = winAndWrite();
+        proxy.loseNextMulti();
+
+        store.commit(term, 0, create("t"));
+        store.commit(term, 1, create("u"));
+
+        assertThat(probe.awaitEvent(StoreEvent.CommitCollided.class).ticket()).isZero();
         assertThat(probe.all(StoreEvent.Committed.class)).isEmpty();
+        assertThat(zk.exists("/u")).isFalse();
+    }
+
+    @Test
+    void theNextControllersCommitIsNotTakenForTheLostOne() throws Exception {
+        Term term = winAndWrite();
+        proxy.partition();
+        store.commit(term, 0, create("t"));
+        zk.set("/controller_epoch", "2");
+        zk.admin.setData(CommitCountZnode.PATH, CommitCountZnode.encode(2, 2), -1);
+        proxy.restore();
+
+        probe.awaitEvent(StoreEvent.CommitFailed.class);
+        assertThat(probe.all(StoreEvent.Committed.class)).isEmpty();
+        assertThat(zk.exists("/t")).isFalse();
+    }
+
+    @Test
+    void aCommitThatBreaksEachConnectionFails() {
+        Term term = winAndWrite();
+
+        store.commit(term, 0, List.of(new Write.Create("/huge", new byte[2 << 20])));
+
+        assertThat(probe.awaitEvent(StoreEvent.CommitFailed.class).reason()).contains("outcome is unknown");
+    }
+
+    @Test
+    void aTermThatMayNotCountItsCommitsWritesButFailsOnALostReply() throws Exception {
+        zk.create("/regent", null);
+        zk.admin.setACL("/regent", ZooDefs.Ids.READ_ACL_UNSAFE, -1);
+        Term term = winAndWrite();
+        proxy.loseNextMulti();
+
+        store.commit(term, 0, create("t"));
+
+        assertThat(probe.awaitEvent(StoreEvent.CommitFailed.class).reason()).contains("outcome is unknown");
+    }
+
+    @Test
+    void aResignationThatNeverArrivedIsRepeated() {
+        Term term = winAndWrite();
+        proxy.partition();
+        store.resign(term);
+        await().until(() -> session.state() == ZooKeeperSession.State.CONNECTING);
+        proxy.restore();
+
+        await().until(() -> !zk.exists("/controller"));
+        assertThat(probe.all(StoreEvent.SessionExpired.class)).isEmpty();
+    }
+
+    @Test
+    void aNodeResignsAlthoughTheEpochWasChangedByHand() throws Exception {
+        Term term = winAndWrite();
+        zk.set("/controller_epoch", "9");
+
+        store.resign(term);
+
+        await().until(() -> !zk.exists("/controller"));
     }
 
     @Test

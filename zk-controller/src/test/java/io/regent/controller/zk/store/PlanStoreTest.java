@@ -94,7 +94,10 @@ class PlanStoreTest extends LossyStore {
 
         store.commit(term, 0, List.of(new Write.SetThrottles(WANTED)));
 
-        probe.awaitEvent(StoreEvent.CommitFailed.class);
+        probe.awaitEvent(StoreEvent.Committed.class);
+        assertThat(zk.stat(ConfigChangeZnode.PARENT).getNumChildren())
+                .as("one notification for each change")
+                .isEqualTo(2);
         assertThat(config(BROKER)).containsKey(Throttle.LEADER_RATE);
         assertThat(ThrottlesZnode.decode(ZkFixture.bytes(zk.read(ThrottlesZnode.PATH))))
                 .containsOnlyKeys(BROKER, ORDERS);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Says how long writes would wait after the loss of a host with a broker and a ZooKeeper server, and what shortens that. Pure. */
+/** Says how long writes would wait after the loss of a host with a broker and a ZooKeeper server, and what a shorter wait costs. Pure. */
 final class HostLossChecks {
     private static final String CODE = "host-loss";
     private static final String KEY = "zookeeper.connect";
@@ -19,8 +19,8 @@ final class HostLossChecks {
     /** An allowance for ZooKeeper's election, the move of the sessions and the controller's failover. */
     private static final long RECOVERY_MS = 1_000;
 
-    /** An ensemble that notices a silent leader within this time is not worth a restart of its servers. */
-    private static final long FAST_ENOUGH_MS = 2_000;
+    /** A wait for a silent leader that is this close to the recommended one is not worth a restart of the servers. */
+    private static final long CLOSE_ENOUGH_MS = 1_000;
 
     /**
      * How soon the cluster notices that a broker's host is lost, while ZooKeeper serves.
@@ -37,12 +37,18 @@ final class HostLossChecks {
 
     private HostLossChecks() {}
 
-    /** @param detections of each node; empty if any is unknown */
+    /**
+     * @param servers one for each address in {@code zookeeper.connect}
+     * @param detections of each node; empty if any is unknown
+     */
     static List<Finding> of(List<ServerReport> servers, List<Detection> detections) {
         if (servers.stream().anyMatch(ServerReport::runsAlone)) {
             return List.of(finding(
                     "ZooKeeper is a single server. After the loss of its host, no leader changes until it is back.",
                     "Run an ensemble of three servers on different hosts."));
+        }
+        if (servers.size() == 1 && servers.getFirst().isInEnsemble()) {
+            return List.of(ofSingleAddress(servers.getFirst()));
         }
         List<Finding> findings = new ArrayList<>();
         Optional<EnsembleTimes> slowest = servers.stream()
@@ -59,10 +65,26 @@ final class HostLossChecks {
         return findings;
     }
 
+    private static Finding ofSingleAddress(ServerReport server) {
+        return Findings.ofKey(
+                CODE,
+                Level.WARNING,
+                KEY,
+                "ZooKeeper is an ensemble, but this node has only one address for it, " + server.name()
+                        + ". The node cannot move its session when the server behind that address is lost, so the session may"
+                        + " expire, and writes may stop for longer than the session timeout.",
+                "List each server, or use a name that has the addresses of all.");
+    }
+
     private static Finding ofKnown(EnsembleTimes times, List<Detection> detections) {
-        return finding(
-                "With " + consequences(times, detections),
-                times.silenceMs() <= FAST_ENOUGH_MS ? "" : "Set " + change(times, detections));
+        long excessMs = times.silenceMs() - EnsembleTimes.RECOMMENDED.silenceMs();
+        String remedy = "";
+        if (excessMs > CLOSE_ENOUGH_MS) {
+            remedy = "Set " + change(times, detections);
+        } else if (excessMs < -CLOSE_ENOUGH_MS) {
+            remedy = "Unless each server has a fast disk of its own for its log, set " + change(times, detections);
+        }
+        return finding("With " + consequences(times, detections), remedy);
     }
 
     private static Finding ofUnknown(List<String> servers, List<Detection> detections) {
@@ -76,7 +98,8 @@ final class HostLossChecks {
     private static String consequences(EnsembleTimes times, List<Detection> detections) {
         String ensemble = "tickTime=%s and syncLimit=%s, the ensemble notices a silent leader after %s."
                 .formatted(times.tickMs(), times.syncLimit(), seconds(times.silenceMs()));
-        return ensemble + " The loss of the host with that leader would stop writes for "
+        return ensemble + " Disk syncs of " + seconds(times.slowestSyncMs())
+                + " cause elections, which can hold up a failover. The loss of the host with that leader would stop writes for "
                 + waitForLeader(times, detections)
                 + detections.stream()
                         .map(Detection::ms)
@@ -86,11 +109,12 @@ final class HostLossChecks {
     }
 
     private static String change(EnsembleTimes times, List<Detection> detections) {
-        EnsembleTimes fast = times.withFastFailover();
+        EnsembleTimes changed = times.withRecommendedLimit();
         // A leader pings twice in each of its own ticks, so a slow leader would exceed the limit of a fast follower.
-        return lines(fast.properties())
+        return lines(changed.properties())
                 + " on each ZooKeeper server, in the two rounds of restarts that the production guide describes. The wait is then "
-                + waitForLeader(fast, detections) + ".";
+                + waitForLeader(changed, detections) + ", and disk syncs must stay below "
+                + seconds(changed.slowestSyncMs()) + ".";
     }
 
     private static String lines(Map<String, String> properties) {

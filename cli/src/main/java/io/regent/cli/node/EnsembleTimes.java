@@ -10,14 +10,16 @@ import java.util.regex.Pattern;
  * The times of a ZooKeeper ensemble, which decide how long it stands still when its leader falls silent. Immutable.
  *
  * @param initLimit the ticks within which a server must load its leader's data
- * @param syncLimit the ticks of silence after which a server gives up its leader or follower
+ * @param syncLimit the ticks of silence after which a server gives up its leader or follower, and within which a follower must
+ *     have a write on its disk
  */
 public record EnsembleTimes(int tickMs, int initLimit, int syncLimit, int minSessionMs, int maxSessionMs) {
 
-    /** A leader pings twice a tick. Eight such ticks therefore outlast a pause of a second by half a second. */
-    private static final int FAST_TICK_MS = 200;
+    /** A leader pings twice a tick, so a short tick makes the limit exact. */
+    private static final int RECOMMENDED_TICK_MS = 200;
 
-    private static final int FAST_SYNC_LIMIT = 8;
+    /** Five seconds outlast two disk syncs of two seconds each; see {@link #slowestSyncMs}. */
+    private static final int RECOMMENDED_SYNC_LIMIT = 25;
 
     private static final Pattern NUMBER = Pattern.compile("^ *(\\w+)=(\\d{1,9})$", Pattern.MULTILINE);
 
@@ -25,7 +27,7 @@ public record EnsembleTimes(int tickMs, int initLimit, int syncLimit, int minSes
     public static final EnsembleTimes USUAL = new EnsembleTimes(2_000, 10, 5, 4_000, 40_000);
 
     /** The times of the production guide, of {@code conf/ensemble.properties} and of local clusters. */
-    public static final EnsembleTimes RECOMMENDED = USUAL.withFastFailover();
+    public static final EnsembleTimes RECOMMENDED = USUAL.withRecommendedLimit();
 
     /** Reads the lines of a server's response to {@code conf}. The result is empty if any of the times is missing. */
     public static Optional<EnsembleTimes> parse(String lines) {
@@ -47,10 +49,19 @@ public record EnsembleTimes(int tickMs, int initLimit, int syncLimit, int minSes
         return (long) tickMs * syncLimit;
     }
 
-    /** Shortens the wait for a silent leader. The time for loading data and the limits of session timeouts stay the same. */
-    public EnsembleTimes withFastFailover() {
-        int sameInitTime = Math.clamp(Math.ceilDiv((long) tickMs * initLimit, FAST_TICK_MS), 1, Integer.MAX_VALUE);
-        return new EnsembleTimes(FAST_TICK_MS, sameInitTime, FAST_SYNC_LIMIT, minSessionMs, maxSessionMs);
+    /**
+     * Disk syncs that take this long make the leader drop its followers. A follower must acknowledge each write within
+     * {@link #silenceMs}, and a write that arrives during one sync waits for the next.
+     */
+    public long slowestSyncMs() {
+        return silenceMs() / 2;
+    }
+
+    /** Sets the recommended wait for a silent leader. The time for loading data and the limits of session timeouts stay the same. */
+    public EnsembleTimes withRecommendedLimit() {
+        int sameInitTime =
+                Math.clamp(Math.ceilDiv((long) tickMs * initLimit, RECOMMENDED_TICK_MS), 1, Integer.MAX_VALUE);
+        return new EnsembleTimes(RECOMMENDED_TICK_MS, sameInitTime, RECOMMENDED_SYNC_LIMIT, minSessionMs, maxSessionMs);
     }
 
     /** The keys of ZooKeeper's configuration, in the order in which a file lists them. */

@@ -41,10 +41,16 @@ public final class ServerStatus {
         return read(host, port, security.hasTls() ? Optional.of(security) : Optional.empty(), timeoutMs);
     }
 
+    /** The same, from one address of a host. */
+    public static String read(InetSocketAddress server, ZkSecurity security, int timeoutMs) throws IOException {
+        return readWith(ClientConfig::tlsContext, server, security, timeoutMs);
+    }
+
     /** The server's response to {@code conf}, which is a refusal unless its {@code 4lw.commands.whitelist} has that word. Blocks. */
-    public static String readConfiguration(String host, int port, ZkSecurity security, int timeoutMs)
+    public static String readConfiguration(InetSocketAddress server, ZkSecurity security, int timeoutMs)
             throws IOException {
-        return send("conf", host, port, Optional.of(security).filter(ZkSecurity::hasTls), timeoutMs);
+        return send(
+                "conf", server, Optional.of(security).filter(ZkSecurity::hasTls), ClientConfig::tlsContext, timeoutMs);
     }
 
     /** @param tls empty for plaintext; {@link ZkSecurity#NONE} for TLS with the JDK's defaults */

@@ -94,7 +94,7 @@ class FailureRulesTest {
         assertThat(rules.afterSiteLoss(true, true, Optional.empty()).waitMs()).isEqualTo(3_000);
         assertThat(rules.afterSiteLoss(true, true, Optional.of(EnsembleTimes.RECOMMENDED))
                         .waitMs())
-                .isEqualTo(3_500);
+                .isEqualTo(6_500);
         assertThat(rules.afterSiteLoss(true, true, usual).waitMs()).isEqualTo(11_500);
         assertThat(new FailureRules(KAFKA, 3).afterSiteLoss(true, true, usual).waitMs())
                 .isEqualTo(35_500);

@@ -2,6 +2,7 @@ package io.regent.it;
 
 import com.google.common.base.Joiner;
 import io.regent.cli.node.EnsembleTimes;
+import io.regent.cli.node.NodeLauncher;
 import io.regent.cli.node.NodeStarter;
 import io.regent.cli.node.RegentLauncher;
 import io.regent.cli.node.Signal;
@@ -27,6 +28,7 @@ final class ZooKeeperEnsemble implements AutoCloseable {
     private final Path directory = Files.createTempDirectory("regent-ensemble-");
     private final List<Integer> clientPorts = TestPorts.next(SERVERS);
     private final List<Process> processes = new ArrayList<>();
+    private final NodeLauncher launcher;
 
     /** Starts servers whose times allow short sessions, and tolerate a machine that other tests keep busy. */
     ZooKeeperEnsemble() throws IOException {
@@ -35,6 +37,12 @@ final class ZooKeeperEnsemble implements AutoCloseable {
 
     /** Starts the servers, and waits until they have a leader. */
     ZooKeeperEnsemble(EnsembleTimes times) throws IOException {
+        this(times, new RegentLauncher());
+    }
+
+    /** The same, with the ZooKeeper of this launcher and these further lines in its properties. */
+    ZooKeeperEnsemble(EnsembleTimes times, NodeLauncher launcher, String... lines) throws IOException {
+        this.launcher = launcher;
         NodeArguments.use();
         List<Integer> ports = TestPorts.next(2 * SERVERS);
         String members = IntStream.range(0, SERVERS)
@@ -52,11 +60,13 @@ final class ZooKeeperEnsemble implements AutoCloseable {
                     maxClientCnxns=0
                     admin.enableServer=false
                     %s
+                    %s
                     """.formatted(
                             data,
                             clientPorts.get(server),
                             Joiner.on("\n").withKeyValueSeparator("=").join(times.properties()),
-                            members));
+                            members,
+                            String.join("\n", lines)));
             processes.add(launch(server));
         }
         awaitAll();
@@ -72,8 +82,16 @@ final class ZooKeeperEnsemble implements AutoCloseable {
 
     private Process launch(int server) {
         return NodeStarter.start(
-                new RegentLauncher().zooKeeperCommand(properties(server)),
-                home(server).resolve("log"));
+                launcher.zooKeeperCommand(properties(server)), home(server).resolve("log"));
+    }
+
+    /** The directory with the files of all servers. */
+    Path directory() {
+        return directory;
+    }
+
+    int portOf(int server) {
+        return clientPorts.get(server);
     }
 
     String connectString() {

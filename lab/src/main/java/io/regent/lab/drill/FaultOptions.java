@@ -33,7 +33,8 @@ final class FaultOptions {
             completionCandidates = FaultNames.class,
             description = "kill (kill -9), stop (controlled shutdown), hang (SIGSTOP), cut (drop all of the broker's"
                     + " packets), cut-zookeeper (drop those to and from ZooKeeper), znode (delete /controller), session"
-                    + " (expire the controller's session), zookeeper (kill ZooKeeper servers), restart (rolling"
+                    + " (expire the controller's session), zookeeper (kill ZooKeeper servers), slow-zookeeper (kill"
+                    + " while each disk sync of ZooKeeper takes 2 s), restart (rolling"
                     + " restart), reassign (kill during a reassignment), disk (fill a log directory), stall (hold all writes to a broker's disk), power (kill,"
                     + " discard unflushed data, restart immediately), drain (drain a broker, and kill the controller twice meanwhile),"
                     + " host (lose a broker with its ZooKeeper server) or zone (lose one of three racks)"

@@ -47,6 +47,9 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
     /** The time within which a node leaves a dead ZooKeeper server for one that serves, an election included. */
     private static final long SESSION_MOVE_MS = 1_000;
 
+    /** The election, the new leaders and a smaller ISR. A write that arrives during one sync waits for the next. */
+    private static final int SYNCS_PER_FAILOVER = 6;
+
     /** A write every 20 ms, and a client that learns of the new leader immediately. */
     private static final long HANDOVER_MS = 100;
 
@@ -84,6 +87,19 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
         return watchesConnections()
                 ? new Limit(FAILOVER_MS, "the connections of a dead process close immediately")
                 : afterSession(controller);
+    }
+
+    /** After the death of a process, while each disk sync of ZooKeeper takes this long. */
+    Limit afterDeathWithSlowZooKeeper(long syncMs) {
+        if (!watchesConnections()) {
+            return new Limit(
+                    Expectation.NO_LIMIT,
+                    afterSession(false).rule() + ", and each write of the failover then waits for ZooKeeper's disks");
+        }
+        return new Limit(
+                SYNCS_PER_FAILOVER * syncMs,
+                "a failover makes up to three writes in a row, each of which may wait for two of ZooKeeper's disk syncs ("
+                        + syncMs + " ms each)");
     }
 
     /** After the death of a process that starts again at once. It waits for its session if its ISRs cannot shrink. */

@@ -15,6 +15,7 @@ public final class Faults {
             new DeletedZnode(),
             new ExpiredSession(),
             new LostZooKeeper(),
+            new SlowZooKeeper(),
             new RollingRestart(),
             new KillDuringMoves(),
             new FullDisk(),

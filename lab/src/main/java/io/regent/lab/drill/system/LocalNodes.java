@@ -12,6 +12,7 @@ import io.regent.lab.node.StoredLogs;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -117,6 +118,25 @@ final class LocalNodes implements OwnNodes {
     public String restoreDisk(BrokerAddress broker) {
         cluster.files().logDirs(NodeName.broker(broker.id())).forEach(disks()::restore);
         return "the disk of broker " + broker.id() + " continues";
+    }
+
+    @Override
+    public String slowDownZooKeeper(long syncMs) {
+        zooKeeperDirectories().forEach(data -> disks().delay(data, Set.of(SlowDisks.Operation.SYNC), syncMs));
+        return "each disk sync of ZooKeeper takes " + syncMs + " ms";
+    }
+
+    @Override
+    public String restoreZooKeeperDisks() {
+        zooKeeperDirectories().forEach(disks()::restore);
+        return "the disks of ZooKeeper are fast again";
+    }
+
+    private List<Path> zooKeeperDirectories() {
+        return cluster.state().zooKeepers().stream()
+                .map(server ->
+                        Path.of(cluster.files().setting(server, "dataDir").orElseThrow()))
+                .toList();
     }
 
     private SlowDisks disks() {

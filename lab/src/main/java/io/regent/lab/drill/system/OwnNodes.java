@@ -67,6 +67,12 @@ public interface OwnNodes {
     /** Kills the processes of the ZooKeeper servers with these numbers. */
     String killZooKeeper(List<Integer> servers);
 
+    /** Delays each disk sync of all ZooKeeper servers. */
+    String slowDownZooKeeper(long syncMs);
+
+    /** Ends that delay. */
+    String restoreZooKeeperDisks();
+
     Ensemble ensemble();
 
     /** Starts all killed ZooKeeper servers again, and waits until they serve. */

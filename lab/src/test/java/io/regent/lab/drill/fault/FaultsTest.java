@@ -238,6 +238,16 @@ class FaultsTest {
         }
 
         @Override
+        public String slowDownZooKeeper(long syncMs) {
+            return "syncs take " + syncMs;
+        }
+
+        @Override
+        public String restoreZooKeeperDisks() {
+            return "restore ZooKeeper";
+        }
+
+        @Override
         public String restoreDisk(BrokerAddress broker) {
             return "restore " + broker.id();
         }
@@ -295,6 +305,7 @@ class FaultsTest {
         "cut, cut 2, reconnect 2; await 2",
         "cut-zookeeper, cut 2 from ZooKeeper, reconnect 2; await 2",
         "zookeeper, 'kill [3], the leader', start ZooKeeper; await 2",
+        "slow-zookeeper, 'kill 2, while syncs take 2000', restore ZooKeeper; start 2; await 2",
         "stall, stall 2, restore 2; await 2",
         "disk, fill 2, stop 2; start 2; await 2",
     })

@@ -132,7 +132,8 @@ final class PeerConnections {
         @Override
         public void hangs(String evidence) {
             reportedHung = true;
-            listener.reported(new PeerWatch.Dead(peer.id(), peer.epoch(), PeerWatch.Sign.MISSED_HEARTBEATS, evidence));
+            listener.reported(new PeerWatch.Dead(
+                    peer.id(), peer.epoch(), PeerWatch.Sign.MISSED_HEARTBEATS, evidence + addressNote));
         }
 
         @Override

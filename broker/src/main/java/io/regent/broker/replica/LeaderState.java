@@ -24,6 +24,9 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  */
 public final class LeaderState {
 
+    /** A member that has lagged for longer is no reason to keep a flapping follower out of the ISR. */
+    private static final long KEEPS_UP_MS = 2_000;
+
     /** How a leader epoch begins. */
     record Start(int leaderEpoch, long epochStartOffset, int partitionEpoch, Set<Integer> isr) {
         /**
@@ -178,7 +181,15 @@ public final class LeaderState {
     /** Whether a follower may join the ISR once it is in sync. The controller refuses one that is shutting down. */
     boolean isEligible(int follower) {
         return isAlive(follower)
-                && !context.unreliablePeers().get().keepsOut(follower, isr.isr(), minIsr(), this::isAlive);
+                && !context.unreliablePeers().get().keepsOut(follower, isr.isr(), minIsr(), this::keepsUp);
+    }
+
+    /** The metadata alone does not tell, since a suspected broker stays in it while it leads any partition. */
+    private boolean keepsUp(int member) {
+        return member == context.brokerId()
+                || (isAlive(member)
+                        && follower(member)
+                                .isCaughtUp(log.logEndOffset(), context.time().milliseconds(), KEEPS_UP_MS));
     }
 
     /** The members behind a network cut for which writes wait, if enough others have fetched since this time. */

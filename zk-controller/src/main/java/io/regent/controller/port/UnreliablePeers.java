@@ -41,10 +41,10 @@ public record UnreliablePeers(Set<Integer> cutOff, Set<Integer> flapping) {
     /**
      * Whether a leader keeps a follower out of an ISR although it is in sync.
      *
-     * @param isAlive whether a member is the leader, or is live in the leader's metadata
+     * @param keepsUp whether a member is the leader, or is live and does not hold writes up
      */
-    public boolean keepsOut(int follower, Collection<Integer> isr, int minIsr, IntPredicate isAlive) {
-        return flapping.contains(follower) && hasEnough(isr, minIsr, isAlive.and(id -> !cutOff.contains(id)));
+    public boolean keepsOut(int follower, Collection<Integer> isr, int minIsr, IntPredicate keepsUp) {
+        return flapping.contains(follower) && hasEnough(isr, minIsr, keepsUp.and(id -> !cutOff.contains(id)));
     }
 
     private static boolean hasEnough(Collection<Integer> isr, int minIsr, IntPredicate works) {

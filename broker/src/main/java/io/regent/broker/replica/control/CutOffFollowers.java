@@ -39,7 +39,11 @@ final class CutOffFollowers {
             if (nowMs - roundBeganMs < ROUND_MS) {
                 return;
             }
-            forEachLed.accept(partition -> partition.maybeRemoveCutOffFollowers(peers, roundBeganMs));
+            forEachLed.accept(partition -> {
+                partition.maybeRemoveCutOffFollowers(peers, roundBeganMs);
+                // A follower that left in the last round may have counted as about to join again.
+                partition.maybeIncrementHighWatermark();
+            });
         }
         cutOff = peers.cutOff();
         roundBeganMs = nowMs;

@@ -63,6 +63,27 @@ class UnreliableFollowerTest {
         assertThat(written).isCompletedWithValueMatching(response -> response.error == Errors.NONE);
     }
 
+    /** Its fetches outlive its heartbeats, so its last one comes just before a round. */
+    @Test
+    void aFollowerThatWasCaughtUpUntilItsLastRoundDelaysNoWriteAfterItHasLeft() {
+        leadAll();
+        broker.unreliablePeers = CUT_OFF;
+        broker.scheduler.advance(CutOffFollowers.CHECK_MS - 1);
+        follow(broker, 3, 0);
+        var written = produce(broker, -1, "a");
+
+        broker.scheduler.advance(1);
+        for (long ms = 0; ms < CutOffFollowers.ROUND_MS; ms += CutOffFollowers.CHECK_MS) {
+            follow(broker, 2, 1);
+            broker.scheduler.advance(CutOffFollowers.CHECK_MS);
+        }
+        assertThat(broker.controller.proposedIsr()).containsExactly(1, 2);
+        broker.controller.agree();
+        passRounds(1, 2);
+
+        assertThat(written).isCompletedWithValueMatching(response -> response.error == Errors.NONE);
+    }
+
     @Test
     void aFollowerThatOnlyPausesItsFetchesStays() {
         leadAll();
@@ -163,6 +184,22 @@ class UnreliableFollowerTest {
         broker.aliveBrokers(1, 3);
 
         follow(broker, 3, 0);
+
+        assertThat(broker.controller.proposedIsr()).containsExactly(1, 2, 3);
+    }
+
+    /** A suspected broker stays in the metadata while it leads any partition. */
+    @Test
+    void aFlappingFollowerJoinsBesideAMemberThatIsInTheMetadataButHoldsWritesUp() {
+        broker.unreliablePeers = FLAPPING;
+        broker.lead(5, 1, 2);
+        follow(broker, 2, 0);
+        append(broker, "a");
+        follow(broker, 3, 1);
+        assertThat(broker.controller.waiting()).isZero();
+
+        passRounds(1, 3);
+        passRounds(1, 3);
 
         assertThat(broker.controller.proposedIsr()).containsExactly(1, 2, 3);
     }

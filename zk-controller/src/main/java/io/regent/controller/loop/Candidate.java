@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * Waiting to
  *   Running     when the head start is over (Abstaining if reported by then)
- *   run         when a back-off is over, or /controller_epoch is read again
+ *   run         when a back-off or a cut is over, or /controller_epoch is read again
  *
  * Running to
  *   a term      when the election is won
@@ -112,6 +112,9 @@ final class Candidate {
     /** Whether this node has skipped an election because the witnesses report it as silent. */
     private boolean abstained;
 
+    /** Whether this node waits to run because of a cut. */
+    private boolean yieldsForCut;
+
     private boolean reachabilityCheckPending;
     private boolean unreachabilityLogged;
 
@@ -163,12 +166,14 @@ final class Candidate {
     /** Runs for controller after other nodes have had time to be elected. */
     void runAfterOthers(String reason) {
         timeline.yieldsToOthers(reason);
+        yieldsForCut = cuts.reasonToYield().isPresent();
         phase.enterCandidateAfter(
                 BrokerReachability.HEAD_START_MS, () -> startElection(ports.store()::runForController));
     }
 
     /** Runs for controller after a delay that grows with each failure. */
     void runAfterBackoff() {
+        yieldsForCut = false;
         phase.enterCandidateAfter(nextBackoffMs(), this::runForController);
     }
 
@@ -189,6 +194,15 @@ final class Candidate {
     /** The witnesses' verdict against this node has ended. */
     void heardAgain() {
         if (abstained && phase.is(Phase.FOLLOWING)) {
+            runForController();
+        } else {
+            takeOverIfPreferred();
+        }
+    }
+
+    /** The reports of a verdict are withdrawn one by one, and the last ones look like a cut. The wait for it ends with them. */
+    void reportsChanged() {
+        if (yieldsForCut && phase.isWaitingToRun() && cuts.reasonToYield().isEmpty()) {
             runForController();
         } else {
             takeOverIfPreferred();

@@ -428,7 +428,7 @@ public final class ControllerLoop {
                 standing.update();
                 cuts.reportsChanged();
                 resignIfCutLasts();
-                candidate.takeOverIfPreferred();
+                candidate.reportsChanged();
             }
             case StoreEvent.PreferredControllersObserved observed ->
                 candidate.preferredControllersObserved(observed.nodeIds());
@@ -617,6 +617,8 @@ public final class ControllerLoop {
             resignAndYield(reason.get());
         } else {
             activeTerm.observeAvoidedBrokers();
+            // A node that could take over may have returned without a change of the reports.
+            resignIfCutLasts();
             phase.after(BrokerReachability.CHECK_MS, this::checkFitness);
         }
     }

@@ -138,6 +138,33 @@ class UnreliableNodeTest extends PeerFixture {
     }
 
     @Test
+    void aNodeThatResumesRunsForAVacantRoleOnceTheLastReportIsWithdrawn() {
+        deliver(new StoreEvent.ElectionLost(OptionalInt.of(2)));
+        reports(Map.of(2, 1, 3, 1));
+        deliver(new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false));
+        int elections = store.elections;
+
+        reports(Map.of(3, 1));
+        reports(Map.of());
+
+        assertThat(store.elections).isEqualTo(elections + 1);
+    }
+
+    @Test
+    void aControllerBehindACutResignsWhenAThirdNodeReturns() {
+        becomeActive();
+        peers.die(3, epochOf(3));
+        reports(Map.of(2, 1));
+        pass(5_000);
+        assertThat(store.resignations).isEmpty();
+
+        peers.revive(3, epochOf(3));
+        pass(5_000);
+
+        assertThat(store.resignations).containsExactly(TERM);
+    }
+
+    @Test
     void theWaitOfANodeThatHangsRepeatedlyDoublesUpToALimit() {
         List<Long> waitsS = new ArrayList<>();
         for (int hang = 0; hang < 7; hang++) {

@@ -71,20 +71,12 @@ record ControlledShutdown(Term term) {
         if (state.hasLeader() && state.isr().contains(brokerId) && state.isr().size() > 1) {
             Replicas isr = state.isr().without(brokerId);
             OptionalInt leader = state.leader() == brokerId
-                    ? successor(new ElectionRules(builder, image, partition), image, isr)
+                    ? new ElectionRules(builder, image, partition).successorAmong(isr)
                     : OptionalInt.of(state.leader());
             leader.ifPresent(id -> builder.elect(
                     partition, new LeaderElection.Result(id, isr, state.recovery(), Reason.CONTROLLED_SHUTDOWN)));
         } else if (state.leader() != brokerId) {
             builder.touch(partition);
         }
-    }
-
-    /** The leader stops in any case, so an avoided broker leads if no other member can. */
-    private static OptionalInt successor(ElectionRules rules, ClusterImage image, Replicas isr) {
-        OptionalInt best = rules.successorAmong(isr.filter(id -> image.isLive(id)
-                && !image.avoided().contains(id)
-                && !image.unreachable().contains(id)));
-        return best.isPresent() ? best : rules.successorAmong(isr);
     }
 }

@@ -107,9 +107,14 @@ public final class ElectionRules {
         return state.hasLeader() || isOnline(successor) ? successor : NO_LEADER;
     }
 
-    /** The member that replaces a leader. Kafka would also elect a suspected one, which may be alive and complete. */
+    /**
+     * The member that replaces a leader. Kafka would also elect a suspected one, which may be alive and complete. An avoided
+     * member may not learn of its election, so other reachable ones come first.
+     */
     OptionalInt successorAmong(Replicas members) {
-        return bestFirst(replicas.filter(members::contains)).stream().findFirst();
+        Replicas ordered = bestFirst(replicas.filter(members::contains));
+        return ordered.filter(id -> isReachable(id) && !image.avoided().contains(id)).union(ordered).stream()
+                .findFirst();
     }
 
     private Replicas bestFirst(Replicas candidates) {

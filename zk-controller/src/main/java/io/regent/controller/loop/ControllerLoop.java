@@ -453,7 +453,9 @@ public final class ControllerLoop {
 
     private void resignIfCutLasts() {
         if (phase.is(Phase.ACTIVE) && cuts.isReportedByBroker()) {
-            phase.after(PartialCuts.CONFIRM_MS, () -> cuts.reasonToResign().ifPresent(this::resignAndYield));
+            phase.after(
+                    PartialCuts.CONFIRM_MS,
+                    () -> cuts.reasonToResign(ports.timers().nowMs()).ifPresent(this::resignAndYield));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.regent.controller.loop;
 
+import io.regent.common.AttemptLimit;
 import io.regent.controller.port.SilenceReports;
 import java.util.Optional;
 import java.util.Set;
@@ -18,10 +19,16 @@ final class PartialCuts {
      */
     static final long CONFIRM_MS = 500;
 
+    /** A cut that comes and goes may cost a node its term this often within {@link #WINDOW_MS}. */
+    static final int MAX_RESIGNATIONS = 3;
+
+    private static final long WINDOW_MS = 300_000;
+
     private final int nodeId;
     private final Peers peers;
     private final SilentNodes silentNodes;
     private final Resignation resignation = new Resignation(1);
+    private final AttemptLimit resignations = new AttemptLimit(MAX_RESIGNATIONS, WINDOW_MS);
 
     PartialCuts(int nodeId, Peers peers, SilentNodes silentNodes) {
         this.nodeId = nodeId;
@@ -67,8 +74,9 @@ final class PartialCuts {
     }
 
     /** Why the controller should resign now. It resigns only once for as long as a broker reports it. */
-    Optional<String> reasonToResign() {
-        return reasonToYield().filter(reason -> isReportedByBroker() && resignation.isDue(true));
+    Optional<String> reasonToResign(long nowMs) {
+        return reasonToYield()
+                .filter(reason -> isReportedByBroker() && resignation.isDue(true) && resignations.tryAcquire(nowMs));
     }
 
     /** The witnesses' reports have changed. */

@@ -97,6 +97,23 @@ class UnreliableNodeTest extends PeerFixture {
     }
 
     @Test
+    void aCutThatComesAndGoesEndsOnlyAFewTerms() {
+        for (int round = 0; round <= PartialCuts.MAX_RESIGNATIONS; round++) {
+            Term term = new Term(1, 5 + round, 9 + round);
+            deliver(
+                    new StoreEvent.Elected(term),
+                    new StoreEvent.Loaded(
+                            term, ClusterImage.of(brokers(1, 2, 3), List.of(), Set.of()), new TreeMap<>(), List.of()));
+            reports(Map.of(2, 1));
+            pass(PartialCuts.CONFIRM_MS + BrokerReachability.HEAD_START_MS);
+            reports(Map.of());
+        }
+
+        assertThat(store.resignations).hasSize(PartialCuts.MAX_RESIGNATIONS);
+        assertThat(loop.status().active()).isTrue();
+    }
+
+    @Test
     void aControllerStaysIfTheReportIsWithdrawnAtOnce() {
         becomeActive();
         reports(Map.of(2, 1));

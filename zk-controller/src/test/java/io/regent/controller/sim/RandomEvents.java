@@ -111,7 +111,7 @@ final class RandomEvents {
     }
 
     private void fail() {
-        switch (clock.chance(21)) {
+        switch (clock.chance(22)) {
             case 0, 1 -> kill();
             case 2 -> stop();
             case 3 -> pause(oftenTheController(), clock.chance(LONGEST_PAUSE_MS));
@@ -129,6 +129,7 @@ final class RandomEvents {
             case 15 -> crash();
             case 16 -> staggeredDeaths();
             case 17 -> pausesInTurn();
+            case 18 -> pausesRepeatedly();
             default -> rareEvent();
         }
     }
@@ -306,6 +307,18 @@ final class RandomEvents {
         SimNode second = node();
         pause(node(), firstMs);
         clock.after(Math.max(0, firstMs - 100), () -> pause(second, clock.chance(SimNode.SESSION_TIMEOUT_MS)));
+    }
+
+    /** One node pauses twice, each time long enough for a verdict. At times nothing else fails meanwhile. */
+    private void pausesRepeatedly() {
+        SimNode node = node();
+        int pauseMs = (int) world.silenceTimeoutMs() + 1_000;
+        int periodMs = pauseMs + 1_000;
+        pause(node, pauseMs);
+        clock.after(periodMs, () -> pause(node, pauseMs));
+        if (clock.oneIn(3)) {
+            world.pass(2L * periodMs);
+        }
     }
 
     private void crash() {

@@ -3,7 +3,6 @@ package io.regent.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.cli.cluster.NodeName;
 import io.regent.cli.node.ActiveController;
 import io.regent.cli.node.RegentLauncher;
@@ -225,8 +224,6 @@ class StalledDiskIT {
         try (var producer = new KafkaProducer<>(once, new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>(topic, "before")).get();
             disks.stall(dataOf(leader));
-            // The agent reads its rules in the background, and shows nothing that a test could wait for.
-            Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
 
             assertThat(producer.send(new ProducerRecord<>(topic, "stalled")))
                     .failsWithin(RESUMED_WITHIN)

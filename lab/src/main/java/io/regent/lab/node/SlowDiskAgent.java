@@ -1,10 +1,12 @@
 package io.regent.lab.node;
 
 import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.InputStream;
 import java.lang.instrument.ClassDefinition;
 import java.lang.instrument.Instrumentation;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +19,7 @@ import java.util.regex.Pattern;
 /**
  * The part of {@link SlowDisks} that runs in a node's JVM. It is on the boot class path there, so it can use only the JDK.
  *
- * <p>Any thread may call it. A thread of its own reads the rules, so that an operation without a rule costs no system call.
+ * <p>Any thread may call it. Each operation looks at the file of rules, so that a new rule holds at once.
  */
 public final class SlowDiskAgent {
     /** The classes of the JDK that are changed. Each has the name of its file in a field {@code path}. */
@@ -28,7 +30,10 @@ public final class SlowDiskAgent {
 
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private static volatile List<Rule> rules = List.of();
+    private static volatile File rulesFile;
+    private static volatile Parsed parsed = new Parsed("", List.of());
+
+    private record Parsed(String text, List<Rule> rules) {}
 
     /**
      * One line of the file of rules.
@@ -57,34 +62,36 @@ public final class SlowDiskAgent {
 
     /** @param directory holds the rules and the changed classes */
     public static void premain(String directory, Instrumentation instrumentation) throws Exception {
-        Path file = Path.of(directory, RULES);
-        rules = read(file);
+        rulesFile = new File(directory, RULES);
         // The JDK's module must be able to read this class.
         instrumentation.redefineModule(
-                File.class.getModule(), Set.of(SlowDiskAgent.class.getModule()), Map.of(), Map.of(), Set.of(), Map.of());
+                File.class.getModule(),
+                Set.of(SlowDiskAgent.class.getModule()),
+                Map.of(),
+                Map.of(),
+                Set.of(),
+                Map.of());
         for (String name : FILE_CLASSES) {
             instrumentation.redefineClasses(
                     new ClassDefinition(Class.forName(name), Files.readAllBytes(Path.of(directory, name))));
         }
-        Thread.ofPlatform().daemon().name("slow-disk").start(() -> follow(file));
     }
 
-    private static void follow(Path file) {
-        try {
-            while (true) {
-                LockSupport.parkNanos(POLL_NS);
-                rules = read(file);
-            }
-        } catch (UncheckedIOException deleted) {
-            rules = List.of();
+    /** A stream is the one way to read that is not delayed itself. */
+    private static List<Rule> rules() {
+        if (rulesFile.length() == 0) {
+            return List.of();
         }
-    }
-
-    static List<Rule> read(Path file) {
-        try {
-            return Files.readAllLines(file).stream().map(Rule::parse).toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        try (InputStream in = new FileInputStream(rulesFile)) {
+            String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            Parsed known = parsed;
+            if (!known.text().equals(text)) {
+                known = new Parsed(text, text.lines().map(Rule::parse).toList());
+                parsed = known;
+            }
+            return known.rules();
+        } catch (IOException deleted) {
+            return List.of();
         }
     }
 
@@ -94,7 +101,7 @@ public final class SlowDiskAgent {
      * @param path null for a file without a name, such as the standard output
      */
     public static void before(String path, String operation) {
-        if (path == null || rules.isEmpty()) {
+        if (path == null) {
             return;
         }
         String file = new File(path).getAbsolutePath();
@@ -113,7 +120,7 @@ public final class SlowDiskAgent {
 
     private static long delayNs(String file, String operation) {
         long longestMs = 0;
-        for (Rule rule : rules) {
+        for (Rule rule : rules()) {
             if (rule.covers(file, operation)) {
                 longestMs = Math.max(longestMs, rule.delayMs());
             }

@@ -46,13 +46,17 @@ final class CommitCounter {
                     if (failure.outcomeUnknown()) {
                         throw failure;
                     }
-                    LOG.warn(
-                            "[{}] cannot use {}, so a lost reply to a commit will end this term: {}",
-                            term,
-                            CommitCountZnode.PATH,
-                            failure.getMessage());
+                    warnUnusable(term, failure);
                     return Optional.empty();
                 });
+    }
+
+    static void warnUnusable(Term term, ZkFailure refusal) {
+        LOG.warn(
+                "[{}] cannot use {}, so a lost reply to a commit will end this term: {}",
+                term,
+                CommitCountZnode.PATH,
+                refusal.getMessage());
     }
 
     /** The operation for a multi that follows this many unconfirmed ones. */

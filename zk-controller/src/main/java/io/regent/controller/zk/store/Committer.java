@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * OPENING to
  *   WRITING     when the counter is read, or found unusable
  * WRITING to
+ *   WRITING     when this node may not raise the counter: the multis are sent again without it
  *   IN_DOUBT    when a reply is lost; the replies to all calls made so far are ignored from then on
  * IN_DOUBT to
  *   WRITING     when the counter is read again: the multis that it has counted are confirmed, and the others are sent again
@@ -187,9 +188,13 @@ final class Committer {
             ops.add(Op.check(ControllerEpochZnode.PATH, term.epochVersion()));
             counter.ifPresent(present -> ops.add(present.raise(unconfirmed.size())));
             ops.addAll(multis.get(i));
-            unconfirmed.add(new Multi(commit, ops, i == multis.size() - 1));
-            call(handle.multi(ops), written -> confirmOldest(), this::failed);
+            send(new Multi(commit, ops, i == multis.size() - 1));
         }
+    }
+
+    private void send(Multi multi) {
+        unconfirmed.add(multi);
+        call(handle.multi(multi.ops()), written -> confirmOldest(), this::failed);
     }
 
     private void confirmOldest() {
@@ -205,8 +210,26 @@ final class Committer {
     private void failed(ZkFailure refusal) {
         if (refusal.outcomeUnknown()) {
             doubt(refusal);
+        } else if (refusal.is(Code.NOAUTH) && refusal.path().equals(CommitCountZnode.PATH)) {
+            continueUncounted(refusal);
         } else {
             failOldest(describe(refusal), isCollision(refusal));
+        }
+    }
+
+    /** No unconfirmed multi can take effect as it was sent, since each expects the version that the refused one would have left. */
+    private void continueUncounted(ZkFailure refusal) {
+        CommitCounter.warnUnusable(term, refusal);
+        counter = Optional.empty();
+        round++;
+        expanding = false;
+        List<Multi> refused = List.copyOf(unconfirmed);
+        unconfirmed.clear();
+        for (Multi multi : refused) {
+            List<Op> ops = multi.ops().stream()
+                    .filter(op -> !op.getPath().equals(CommitCountZnode.PATH))
+                    .toList();
+            send(new Multi(multi.commit(), ops, multi.endsCommit()));
         }
     }
 

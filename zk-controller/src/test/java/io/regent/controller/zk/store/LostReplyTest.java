@@ -160,6 +160,26 @@ class LostReplyTest extends LossyStore {
     }
 
     @Test
+    void aTermThatMayOnlyReadTheCounterWritesEachCommitOnce() throws Exception {
+        zk.create("/t", "old");
+        zk.create("/regent", null);
+        zk.create(CommitCountZnode.PATH, null);
+        zk.admin.setACL(CommitCountZnode.PATH, ZooDefs.Ids.READ_ACL_UNSAFE, -1);
+        Term term = win();
+
+        store.commit(term, 0, List.of(new Write.Set("/t", ZkFixture.bytes("new"), Write.ANY_VERSION)));
+        store.commit(term, 1, create("u"));
+        store.commit(term, 2, List.of(new Write.Ensure("/u"), new Write.Ensure("/v")));
+
+        probe.awaitEvent(StoreEvent.Committed.class, committed -> committed.ticket() == 2);
+        assertThat(probe.all(StoreEvent.Committed.class))
+                .extracting(StoreEvent.Committed::ticket)
+                .containsExactly(0L, 1L, 2L);
+        assertThat(zk.stat("/t").getVersion()).isEqualTo(1);
+        assertThat(zk.exists("/v")).isTrue();
+    }
+
+    @Test
     void aResignationThatNeverArrivedIsRepeated() {
         Term term = winAndWrite();
         proxy.partition();

@@ -185,11 +185,14 @@ public final class LogMaintenance {
             }
             LOG.info("Truncating {} from {} to {}", store.topicPartition(), store.endOffset(), offset);
             if (store.segments().firstSegmentBaseOffset().orElse(0L) > offset) {
-                truncateFullyAndStartAt(offset, OptionalLong.empty());
-                return Truncated.FLUSHED;
+                return store.writes().call(() -> {
+                    truncateFullyAndStartAt(offset, OptionalLong.empty());
+                    return Truncated.FLUSHED;
+                });
             }
             boolean flushed = offset < store.recoveryPoint();
-            deleteSnapshots(store.truncateTo(offset));
+            // Only this part counts as a pending write, since rebuilding the producers may read a whole segment.
+            deleteSnapshots(store.writes().call(() -> store.truncateTo(offset)));
             epochs.truncateFromEndAsyncFlush(offset);
             watermarks.moveLogStart(Math.min(offset, watermarks.logStartOffset()));
             rebuildProducers(offset);

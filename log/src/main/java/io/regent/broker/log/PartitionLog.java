@@ -411,8 +411,10 @@ public final class PartitionLog {
      * {@code logStartOffset}.
      */
     public void truncateFullyAndStartAt(long offset, OptionalLong logStartOffset) {
-        writeTopicId();
-        store.onDisk("emptying", () -> maintenance.truncateFullyAndStartAt(offset, logStartOffset));
+        store.writes().run(() -> {
+            writeTopicId();
+            store.onDisk("emptying", () -> maintenance.truncateFullyAndStartAt(offset, logStartOffset));
+        });
         trimListener.run();
     }
 
@@ -433,7 +435,7 @@ public final class PartitionLog {
     }
 
     public void renameForDeletion() {
-        rename(() -> maintenance.retireDir(LogDirNames.forDeletion(topicPartition())));
+        store.writes().run(() -> rename(() -> maintenance.retireDir(LogDirNames.forDeletion(topicPartition()))));
     }
 
     public void renameForKeeping() {

@@ -28,7 +28,6 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -338,7 +337,7 @@ public final class LogManager implements AutoCloseable {
     public void truncateTo(Map<TopicPartition, Long> offsets) {
         Set<String> touched = new HashSet<>();
         try {
-            offsets.forEach((topicPartition, offset) -> change(topicPartition, log -> {
+            offsets.forEach((topicPartition, offset) -> getLog(topicPartition).ifPresent(log -> {
                 futures.truncate(topicPartition, offset, () -> {
                     long start = log.logStartOffset();
                     if (housekeeping.truncate(log, offset) == LogMaintenance.Truncated.FLUSHED) {
@@ -354,19 +353,13 @@ public final class LogManager implements AutoCloseable {
         }
     }
 
-    /** Changes a partition's log, if there is one, as a pending write of its directory. */
-    private void change(TopicPartition topicPartition, Consumer<PartitionLog> change) {
-        getLog(topicPartition)
-                .ifPresent(log -> environment.writesIn(log.logDir()).run(() -> change.accept(log)));
-    }
-
     /**
      * Empties a log, which then ends at {@code offset}. The change is durable on return.
      *
      * @param logStartOffset the log start, if lower than {@code offset}
      */
     public void truncateFullyAndStartAt(TopicPartition topicPartition, long offset, OptionalLong logStartOffset) {
-        change(topicPartition, log -> {
+        getLog(topicPartition).ifPresent(log -> {
             long start = log.logStartOffset();
             long end = log.logEndOffset();
             futures.truncate(
@@ -374,7 +367,7 @@ public final class LogManager implements AutoCloseable {
             // Write the checkpoint only if the log end moved back. Every new replica of a topic under retention moves
             // forward, and a checkpoint for each would take quadratic time.
             if (offset < end) {
-                housekeeping.checkpointRecoveryPoints(log.logDir());
+                environment.writesIn(log.logDir()).run(() -> housekeeping.checkpointRecoveryPoints(log.logDir()));
             }
             checkpointIfStartMovedBack(log, start);
         });
@@ -386,7 +379,7 @@ public final class LogManager implements AutoCloseable {
      */
     private void checkpointIfStartMovedBack(PartitionLog log, long formerStart) {
         if (log.logStartOffset() < formerStart) {
-            housekeeping.checkpointLogStarts(log.logDir());
+            environment.writesIn(log.logDir()).run(() -> housekeeping.checkpointLogStarts(log.logDir()));
         }
     }
 
@@ -403,8 +396,7 @@ public final class LogManager implements AutoCloseable {
                 try {
                     Optional<PartitionLog> log = takeOut(topicPartition);
                     log.ifPresent(gone::add);
-                    log.ifPresent(
-                            found -> environment.writesIn(found.logDir()).run(() -> housekeeping.retireLog(found)));
+                    log.ifPresent(housekeeping::retireLog);
                 } catch (RuntimeException e) {
                     failure = Optional.of(e);
                 }

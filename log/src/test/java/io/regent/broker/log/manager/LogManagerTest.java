@@ -156,6 +156,32 @@ class LogManagerTest {
     }
 
     @Test
+    void aSlowTruncationIsAStallButTheSlowReadingOfProducersAfterItIsNot() {
+        LogManager manager = start("a");
+        PartitionLog log = manager.getOrCreate(ORDERS, Optional.empty(), true);
+        append(log, LogFixture.idempotent(7, 0, 0, LogFixture.record("k", "1")));
+        append(log, LogFixture.idempotent(7, 0, 1, LogFixture.record("k", "2")));
+        Map<Long, Boolean> stalledByLogEnd = new HashMap<>();
+        beforeEachIndex(PausingSegment.firstOf(log), () -> {
+            for (int tick = 0; tick < 2 * DiskStalls.TICKS_PER_TIMEOUT; tick++) {
+                manager.stalls().tick(false);
+            }
+            stalledByLogEnd.put(log.logEndOffset(), !manager.stalls().stalled().isEmpty());
+        });
+
+        manager.truncateTo(Map.of(ORDERS, 1L));
+
+        assertThat(stalledByLogEnd).isEqualTo(Map.of(2L, true, 1L, false));
+    }
+
+    private static void beforeEachIndex(PausingSegment segment, Runnable action) {
+        segment.beforeIndex(() -> {
+            action.run();
+            beforeEachIndex(segment, action);
+        });
+    }
+
+    @Test
     void logsAreRecoveredAfterAKill() throws IOException {
         LogManager manager = start("a");
         append(manager.getOrCreate(ORDERS, Optional.empty(), true), "1", "2");

@@ -58,7 +58,7 @@ final class StallWatch implements AutoCloseable {
 
     private void run() {
         try (logging) {
-            while (!closed) {
+            while (!closed && !Thread.currentThread().isInterrupted()) {
                 tick();
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(tickMs));
             }

@@ -56,9 +56,9 @@ class SystemLookUpTest {
                     Path.of(arguments[0]),
                     Stream.of(
                                     SystemLookUp.addressesOf("pod.test").getFirst(),
-                                    InetAddress.getByName("pod.test"),
+                                    InetAddress.getAllByName("pod.test")[0],
                                     SystemLookUp.addressesOf("pod.test").getFirst(),
-                                    InetAddress.getByName("pod.test"))
+                                    InetAddress.getAllByName("pod.test")[0])
                             .map(InetAddress::getHostAddress)
                             .toList());
         }

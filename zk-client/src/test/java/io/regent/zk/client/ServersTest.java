@@ -3,6 +3,7 @@ package io.regent.zk.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.net.InetAddresses;
 import io.regent.common.net.HostResolver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class ServersTest {
 
-    private static final InetSocketAddress FIRST = new InetSocketAddress("127.0.0.1", 1);
+    private static final InetSocketAddress FIRST = new InetSocketAddress(InetAddresses.forString("127.0.0.1"), 1);
 
     private final Servers servers =
             new Servers("127.0.0.1:1,127.0.0.1:2,127.0.0.1:3/chroot", 18_000, Optional.of(FIRST));

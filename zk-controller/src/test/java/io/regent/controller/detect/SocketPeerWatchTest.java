@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.net.InetAddresses;
 import io.regent.common.net.HostResolver;
 import io.regent.controller.GivenBrokers;
 import io.regent.controller.port.PeerWatch;
@@ -267,7 +268,7 @@ class SocketPeerWatchTest {
     void aDeathIsProvenAtTheAddressOfTheLostConnection() throws Exception {
         int port = server.getLocalPort();
         HostResolver resolver = new HostResolver(
-                host -> List.of(InetAddress.getByName("127.0.0.1"), InetAddress.getByName("127.0.0.2")));
+                host -> List.of(InetAddresses.forString("127.0.0.1"), InetAddresses.forString("127.0.0.2")));
         try (SilentAddress unused = new SilentAddress("127.0.0.2", port);
                 SocketPeerWatch other =
                         new SocketPeerWatch(1, new Connector("PLAINTEXT", resolver), HeartbeatTimeouts.NONE)) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.net.InetAddresses;
 import io.regent.common.net.HostResolver;
 import io.regent.common.net.SetupTimeouts;
 import io.regent.controller.GivenBrokers;
@@ -475,9 +476,9 @@ class BrokerChannelsTest {
     void eachAddressOfABrokersNameIsTried() throws Exception {
         try (SilentAddress unused = new SilentAddress("127.0.0.2", broker.port())) {
             openWith(host -> List.of(
-                    InetAddress.getByName("127.0.0.2"),
-                    InetAddress.getByName("127.0.0.3"),
-                    InetAddress.getByName("127.0.0.1")));
+                    InetAddresses.forString("127.0.0.2"),
+                    InetAddresses.forString("127.0.0.3"),
+                    InetAddresses.forString("127.0.0.1")));
             link.setLiveBrokers(TERM, List.of(named(1, "one")));
             announce(PartitionSet.of(A0), PartitionSet.EMPTY);
             await().atMost(Duration.ofSeconds(20)).until(() -> !broker.requests.isEmpty());
@@ -488,7 +489,7 @@ class BrokerChannelsTest {
     void anAttemptAtASilentAddressEndsWhenTheNameHasAnother() throws Exception {
         AtomicBoolean moved = new AtomicBoolean();
         HostResolver resolver = new HostResolver(
-                host -> List.of(InetAddress.getByName(moved.getAndSet(true) ? "127.0.0.1" : "127.0.0.2")));
+                host -> List.of(InetAddresses.forString(moved.getAndSet(true) ? "127.0.0.1" : "127.0.0.2")));
         ConnectionSecurity patient = new ConnectionSecurity() {
             @Override
             public SecurityProtocol protocol() {

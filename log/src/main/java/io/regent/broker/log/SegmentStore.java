@@ -222,6 +222,11 @@ public final class SegmentStore {
                     throw new KafkaStorageException(
                             "The log of " + topicPartition + " was renamed during the operation", e);
                 }
+                // So can a deletion. If the deletion itself has failed, the directory still exists.
+                if (segments.isEmpty() && !dir.exists()) {
+                    throw new KafkaStorageException(
+                            "The log of " + topicPartition + " was deleted during the operation", e);
+                }
                 throw e;
             }
         });
@@ -375,6 +380,9 @@ public final class SegmentStore {
     List<LogSegment> truncateTo(long targetOffset) throws IOException {
         LogSegment last = segments.floorSegment(targetOffset).orElseThrow();
         LogOffsetPosition firstRemoved = last.translateOffset(targetOffset);
+        // A segment reads its largest timestamp from the time index at the first use. If the truncation emptied that
+        // index first, the segment would take its remaining records for ones without timestamps.
+        long unused = last.maxTimestampSoFar();
         beginTruncation(last.baseOffset(), firstRemoved == null ? last.size() : firstRemoved.position);
         List<LogSegment> gone = List.copyOf(segments.filter(segment -> segment.baseOffset() > targetOffset));
         remove(gone);

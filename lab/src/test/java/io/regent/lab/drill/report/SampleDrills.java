@@ -1,6 +1,11 @@
 package io.regent.lab.drill.report;
 
+import com.google.common.collect.Maps;
 import io.regent.cli.node.ActiveController;
+import io.regent.lab.drill.application.Activity;
+import io.regent.lab.drill.application.ApplicationResult;
+import io.regent.lab.drill.application.ClientProfile;
+import io.regent.lab.drill.application.Phase;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.Gap;
@@ -77,7 +82,7 @@ public final class SampleDrills {
                 List.of());
     }
 
-    static DrillResult with(DrillResult drill, TransferVerdict transfers) {
+    static DrillResult with(DrillResult drill, TransferVerdict transfers, ApplicationResult... applications) {
         return new DrillResult(
                 drill.cluster(),
                 Optional.empty(),
@@ -88,11 +93,17 @@ public final class SampleDrills {
                 drill.consumed(),
                 Optional.of(transfers),
                 Optional.empty(),
-                List.of());
+                List.of(applications));
     }
 
     /** A drill with transactions that waited longer than expected, so that no part of its JSON is empty. */
     public static DrillResult withEveryField() {
-        return with(drill("Regent", 0, kill(99_000, 2)), new TransferVerdict(Map.of()));
+        Map<Activity, Long> pausesMs = Maps.toMap(List.of(Activity.values()), activity -> 400L);
+        var round =
+                new ApplicationResult.Round("kill", Maps.toMap(List.of(Phase.values()), phase -> pausesMs), 0, 0, true);
+        return with(
+                drill("Regent", 0, kill(99_000, 2)),
+                new TransferVerdict(Map.of()),
+                new ApplicationResult(ClientProfile.DEFAULT, List.of(round)));
     }
 }

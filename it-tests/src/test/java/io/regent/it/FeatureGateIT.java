@@ -102,6 +102,8 @@ class FeatureGateIT {
         cluster.awaitIsr(EVENTS.topic(), 2);
         assertThat(refusalOf("upgrade", "--feature", "group.version=1")).contains("broker 2 runs Apache Kafka");
         cluster.shutDown(1);
+        // Broker 2 may still name broker 1 as the coordinator, and an admin client would wait for that one for good.
+        cluster.awaitIsr(OFFSETS, 1);
         try (Admin admin = cluster.admin()) {
             for (String group : COMMITTED.keySet()) {
                 assertThat(admin.listConsumerGroupOffsets(group)

@@ -323,6 +323,7 @@ class BrokerConfigTest {
                 "regent.failure.heartbeat.timeout.ms | 499   | regent.failure.heartbeat.timeout.ms | at least 500",
                 "regent.failure.heartbeat.timeout.ms | -1    | regent.failure.heartbeat.timeout.ms | at least 500",
                 "regent.failure.silence.timeout.ms   | 499   | regent.failure.silence.timeout.ms   | at least 500",
+                "regent.failure.disk.stall.timeout.ms | 499  | regent.failure.disk.stall.timeout.ms | at least 500",
                 "regent.node.roles         | observer        | regent.node.roles | observer",
                 "process.roles             | broker          | process.roles   | KRaft",
                 "broker.id                 | 1001            | broker.id=1001  | reserved.broker.max.id",

@@ -132,6 +132,12 @@ class DrillIT {
                 .containsPattern("duplicated\\s+0");
     }
 
+    @Tag("long")
+    @Test
+    void theClusterHealsOverASlowZooKeeperAndLosesNothing(@TempDir Path directory) throws Exception {
+        theClusterHealsFromEachFaultAndLosesNothing("slow-zookeeper", directory);
+    }
+
     /** The drill's exit code judges the plan, the broker, the throttles and the rate. */
     @Tag("thorough")
     @Test

@@ -145,9 +145,9 @@ class StalledDiskIT {
         try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
             for (List<Integer> stalled : List.of(List.of(1, 2), BROKERS)) {
                 load.awaitMore(100);
-                stalled.forEach(broker -> disks.stall(dataOf(broker)));
+                disks.stall(stalled.stream().map(StalledDiskIT::dataOf).toArray(Path[]::new));
                 stalled.forEach(broker -> awaitReadiness(broker, 503));
-                assertThat(health(1)).contains("Unhealthy", "the disk of broker 1 has stalled", "the disk of broker 2");
+                awaitStallsInHealth(1, stalled);
                 await().during(NO_VERDICT_FOR)
                         .atMost(ItCluster.TIMEOUT)
                         .pollInterval(Duration.ofSeconds(1))
@@ -200,13 +200,14 @@ class StalledDiskIT {
         assertThat(waited).isLessThan(RESUMED_WITHIN);
         assertThat(get(broker, "/readyz").statusCode()).isEqualTo(503);
         assertThat(get(broker, "/metrics").body()).containsPattern("(?im)^\\S*stalled_?log_?directory_?count\\S* 1");
-        assertThat(health(broker)).contains("Unhealthy", "the disk of broker " + broker + " has stalled");
+        awaitStallsInHealth(broker, List.of(broker));
 
         long restoredNanos = System.nanoTime();
         disks.restore(node);
         awaitReadiness(broker, 200);
         assertThat(Duration.ofNanos(System.nanoTime() - restoredNanos)).isGreaterThan(Duration.ofSeconds(9));
-        await().until(() -> cluster.logOf(broker).contains("counts as dead because of its stalled disk"));
+        await().atMost(ItCluster.TIMEOUT)
+                .until(() -> cluster.logOf(broker).contains("counts as dead because of its stalled disk"));
         cluster.awaitIsr(topic, BROKERS.size());
     }
 
@@ -220,9 +221,14 @@ class StalledDiskIT {
         int leader = replicas.getFirst();
         String topic = "late";
         cluster.create(ItCluster.placed(topic, List.of(replicas)));
+        // With acks=1, this record might not reach the followers before the stall.
+        Map<String, Object> defaults = Map.of("bootstrap.servers", cluster.bootstrap());
+        try (var producer = new KafkaProducer<>(defaults, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(topic, "before")).get();
+        }
         Map<String, Object> once = Map.of("bootstrap.servers", cluster.bootstrap(), "acks", "1", "retries", "0");
         try (var producer = new KafkaProducer<>(once, new StringSerializer(), new StringSerializer())) {
-            producer.send(new ProducerRecord<>(topic, "before")).get();
+            assertThat(producer.partitionsFor(topic)).hasSize(1);
             disks.stall(dataOf(leader));
 
             assertThat(producer.send(new ProducerRecord<>(topic, "stalled")))
@@ -244,6 +250,30 @@ class StalledDiskIT {
         await().atMost(ItCluster.TIMEOUT).until(() -> health(leader).contains("Healthy"));
     }
 
+    @Test
+    @Order(5)
+    @Tag("long")
+    void aStalledBrokerKeepsItsRolesIfTheDetectionIsOff() throws Exception {
+        cluster.shutDown(1);
+        cluster.configure(1, "regent.failure.disk.stall.timeout.ms=0");
+        cluster.restore();
+        String topic = create("off", Map.of());
+        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
+            load.awaitMore(100);
+            List<String> leaders = cluster.leadersOf(topic);
+            disks.stall(dataOf(1));
+            await().during(NO_VERDICT_FOR)
+                    .atMost(ItCluster.TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> get(1, "/readyz").statusCode() == 200);
+            disks.restore(dataOf(1));
+            load.awaitMore(100);
+
+            assertThat(cluster.leadersOf(topic)).isEqualTo(leaders);
+            load.stopAndVerify();
+        }
+    }
+
     /** A broker that is replaced a second time has to wait longer for its roles. */
     private static boolean wasReplaced(int broker) {
         try {
@@ -261,6 +291,17 @@ class StalledDiskIT {
 
     private static Path dataOf(int broker) {
         return cluster.local().files().logDir(NodeName.broker(broker), 1);
+    }
+
+    /** On a slow machine the command may time out before it has all reports. It must not call a stall healthy even then. */
+    private static void awaitStallsInHealth(int asked, List<Integer> stalled) {
+        List<String> clauses = stalled.stream()
+                .map(broker -> "the disk of broker " + broker + " has stalled")
+                .toList();
+        await().atMost(ItCluster.TIMEOUT).until(() -> health(asked), output -> {
+            assertThat(output).contains("Unhealthy");
+            return clauses.stream().allMatch(output::contains);
+        });
     }
 
     private static String health(int broker) throws Exception {

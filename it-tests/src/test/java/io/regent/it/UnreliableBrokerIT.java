@@ -127,15 +127,15 @@ class UnreliableBrokerIT {
         String topic = create("flapping", leader, flapping, brokers.get(2));
         try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
             load.awaitMore(500);
-            hang(flapping);
-            hang(flapping);
-            long resumedNanos = hang(flapping);
+            hang(flapping, leader, topic);
+            hang(flapping, leader, topic);
+            long resumedNanos = hang(flapping, leader, topic);
             cluster.awaitIsr(topic, 3, SOON.multipliedBy(2));
             assertThat(Duration.ofNanos(System.nanoTime() - resumedNanos)).isGreaterThan(Duration.ofSeconds(10));
 
-            hang(flapping);
-            hang(flapping);
-            resumedNanos = hang(flapping);
+            hang(flapping, leader, topic);
+            hang(flapping, leader, topic);
+            resumedNanos = hang(flapping, leader, topic);
             cluster.shutDown(brokers.get(2));
             cluster.awaitState(
                     "the flapping broker in the ISR",
@@ -149,18 +149,31 @@ class UnreliableBrokerIT {
         }
     }
 
-    /** Returns a time just before the broker resumed. */
-    private static long hang(int broker) {
+    /**
+     * Returns a time just before the broker resumed. A node counts only the verdicts that it has seen, so it is not enough
+     * that ZooKeeper shows one.
+     */
+    private static long hang(int broker, int controller, String topic) {
         cluster.signal(broker, Signal.STOP);
         long resumedNanos;
         try {
             cluster.awaitVerdict(broker, true);
+            await().atMost(SOON).until(() -> suspects(controller, broker));
+            cluster.awaitState(
+                    "an ISR without the broker", topic, state -> !state.isr().contains(broker));
         } finally {
             resumedNanos = System.nanoTime();
             cluster.signal(broker, Signal.CONT);
         }
         cluster.awaitVerdict(broker, false);
+        await().atMost(SOON).until(() -> !suspects(controller, broker));
         return resumedNanos;
+    }
+
+    private static boolean suspects(int controller, int broker) throws IOException {
+        String log = cluster.logOf(controller);
+        return log.lastIndexOf("broker " + broker + " is suspected;")
+                > log.lastIndexOf("broker " + broker + " is no longer suspected");
     }
 
     private static String create(String topic, Integer... replicas) throws Exception {

@@ -93,9 +93,12 @@ public final class SlowDisks {
         return new WithOption(launcher, jvmOption());
     }
 
-    /** Holds all {@link #CHANGES} below a directory until {@link #restore}. */
-    public void stall(Path directory) {
-        delay(directory, CHANGES, STALL_MS);
+    /** Holds all {@link #CHANGES} below these directories, from the same instant until {@link #restore}. */
+    public void stall(Path... directories) {
+        for (Path directory : directories) {
+            addRules(directory, ALL_FILES, CHANGES, STALL_MS);
+        }
+        publish();
     }
 
     /** Delays each of these operations below a directory. Of several delays, the longest applies. */
@@ -105,9 +108,13 @@ public final class SlowDisks {
 
     /** The same, only for the files in whose names, relative to the directory, this pattern is found. */
     public void delay(Path directory, Pattern files, Set<Operation> operations, long delayMs) {
+        addRules(directory, files, operations, delayMs);
+        publish();
+    }
+
+    private void addRules(Path directory, Pattern files, Set<Operation> operations, long delayMs) {
         String name = directory.toAbsolutePath().toString();
         operations.forEach(operation -> rules.add(new Rule(delayMs, operation.name(), files, name)));
-        publish();
     }
 
     /** Ends the delays of this directory and of all below it. */

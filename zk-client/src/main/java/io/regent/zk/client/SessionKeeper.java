@@ -167,8 +167,7 @@ final class SessionKeeper {
         generation++;
         connected = true;
         // A server older than 3.6 refuses a multi read. It must be the first request: the refusal overtakes the replies
-        // to
-        // earlier ones, and the client then closes the connection without reporting it.
+        // to earlier ones, and the client then closes the connection without reporting it.
         Calls.then(handle.readAll(List.of("/")), root -> {}, this::firstCallFailed);
         // This server may lag behind the previous server. The sync makes later reads wait until it has caught up.
         Calls.then(handle.sync("/"), synced -> listener.accepted(), this::firstCallFailed);

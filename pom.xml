@@ -18,20 +18,20 @@
 
   <!-- Dependencies point up this list only. -->
   <modules>
-    <module>test-support</module>
-    <module>common</module>
+    <module>libs/test-support</module>
+    <module>libs/common</module>
     <module>metadata-model</module>
-    <module>zk-client</module>
+    <module>libs/zk-client</module>
     <module>zk-controller</module>
-    <module>log</module>
-    <module>kafka4</module>
-    <module>coordinators</module>
-    <module>local-setup</module>
+    <module>libs/log</module>
+    <module>libs/kafka4</module>
+    <module>libs/coordinators</module>
+    <module>tools/local-setup</module>
     <module>broker</module>
     <module>testkit</module>
-    <module>view</module>
-    <module>cli</module>
-    <module>lab</module>
+    <module>tools/view</module>
+    <module>tools/cli</module>
+    <module>tools/lab</module>
     <module>dist</module>
     <module>it-tests/peers/kafka-4</module>
     <module>it-tests/peers/kafka-3.9</module>

@@ -2,6 +2,7 @@ package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.testing.ProjectFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,17 +140,10 @@ class ManualTest {
         return pages;
     }
 
-    /** The Java files in this directory of each module; nothing that a build or a test writes meanwhile. */
     private static List<Path> sources(String directory) throws IOException {
-        List<Path> sources = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(HOME)) {
-            for (Path root : modules.map(module -> module.resolve(directory))
-                    .filter(Files::isDirectory)
-                    .toList()) {
-                sources.addAll(files(root, ".java"));
-            }
-        }
-        return sources;
+        return ProjectFiles.inAllModules(directory).stream()
+                .filter(file -> file.toString().endsWith(".java"))
+                .toList();
     }
 
     private static List<Path> files(Path directory, String suffix) throws IOException {

@@ -2,6 +2,7 @@ package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.testing.ProjectFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the tests and scenarios named in {@code docs/development/scenarios.md} exist. */
@@ -20,31 +20,13 @@ class ScenarioTableTest {
     /** A scenario file, or a test class with an optional method. */
     private static final Pattern REFERENCE = Pattern.compile("`(?:([\\w-]+\\.txt)|(\\w+(?:Test|IT))(?:#(\\w+))?)`");
 
-    private static Path home() {
-        Path here = Path.of("").toAbsolutePath();
-        return Files.exists(here.resolve("docs")) ? here : here.getParent();
-    }
-
     /** The text of each test class and scenario file, by file name. */
     private static Map<String, String> tests() throws IOException {
         Map<String, String> tests = new HashMap<>();
-        for (String module : List.of(
-                "metadata-model",
-                "zk-client",
-                "zk-controller",
-                "log",
-                "coordinators",
-                "broker",
-                "cli",
-                "lab",
-                "it-tests")) {
-            try (Stream<Path> files = Files.walk(home().resolve(module).resolve("src/test"))) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    String name = file.getFileName().toString();
-                    if (name.endsWith(".java") || file.getParent().endsWith("scenarios")) {
-                        tests.put(name, Files.readString(file));
-                    }
-                }
+        for (Path file : ProjectFiles.inAllModules("src/test")) {
+            String name = file.getFileName().toString();
+            if (name.endsWith(".java") || file.getParent().endsWith("scenarios")) {
+                tests.put(name, Files.readString(file));
             }
         }
         return tests;
@@ -52,7 +34,7 @@ class ScenarioTableTest {
 
     @Test
     void everyTestAndScenarioThatTheTableNamesIsThere() throws IOException {
-        String table = Files.readString(home().resolve("docs/development/scenarios.md"));
+        String table = Files.readString(ProjectFiles.HOME.resolve("docs/development/scenarios.md"));
         Map<String, String> tests = tests();
         List<String> missing = new ArrayList<>();
         for (Matcher each = REFERENCE.matcher(table); each.find(); ) {
@@ -67,7 +49,7 @@ class ScenarioTableTest {
 
     @Test
     void theTableNamesEveryScenarioFile() throws IOException {
-        String table = Files.readString(home().resolve("docs/development/scenarios.md"));
+        String table = Files.readString(ProjectFiles.HOME.resolve("docs/development/scenarios.md"));
 
         assertThat(tests().keySet())
                 .filteredOn(name -> name.endsWith(".txt"))
@@ -78,7 +60,7 @@ class ScenarioTableTest {
     /** A row without a test is no evidence. */
     @Test
     void everyRowNamesATest() throws IOException {
-        assertThat(Files.readAllLines(home().resolve("docs/development/scenarios.md")).stream()
+        assertThat(Files.readAllLines(ProjectFiles.HOME.resolve("docs/development/scenarios.md")).stream()
                         .filter(line -> line.startsWith("| ") && !line.endsWith("| shown by |")))
                 .isNotEmpty()
                 .allMatch(line -> REFERENCE.matcher(line).find());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.controller.decision.Write;
 import io.regent.controller.decision.WriteLimits;
+import io.regent.testing.ProjectFiles;
 import io.regent.zk.server.InProcessServer;
 import io.regent.zk.server.ZkServerSecurity;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.MultiOperationRecord;
@@ -64,17 +64,9 @@ class ZkSecurityTest {
         Pattern choice = Pattern.compile(
                 "_ACL_UNSAFE|CREATOR_ALL_ACL|new ACL\\(|\\bOp\\.create\\(|CuratorFrameworkFactory|new (org\\.apache\\.zookeeper\\.)ZooKeeper\\(|new ZooKeeper\\([^)]");
         List<String> found = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(Path.of(".."))) {
-            for (Path sources : modules.map(module -> module.resolve("src/main/java"))
-                    .filter(Files::isDirectory)
-                    .toList()) {
-                try (Stream<Path> files = Files.walk(sources)) {
-                    for (Path file : files.filter(Files::isRegularFile).toList()) {
-                        if (choice.matcher(Files.readString(file)).find()) {
-                            found.add(file.getFileName().toString());
-                        }
-                    }
-                }
+        for (Path file : ProjectFiles.inAllModules("src/main/java")) {
+            if (choice.matcher(Files.readString(file)).find()) {
+                found.add(file.getFileName().toString());
             }
         }
         assertThat(found).containsExactlyInAnyOrder("ZnodeAcls.java", "Curators.java");

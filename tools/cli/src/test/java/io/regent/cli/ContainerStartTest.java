@@ -1,0 +1,97 @@
+package io.regent.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code dist/container/start} runs in a container, with a {@code regent} that only prints its arguments and saves its environment. */
+class ContainerStartTest {
+    private static final Path SCRIPT = Path.of("../..", "dist", "container", "start");
+    private static final List<String> BROKER = List.of("broker", "/opt/regent/server.properties");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void noValueOfAVariableAppearsInTheArguments() throws Exception {
+        assertThat(start(Map.of("KAFKA_BROKER_ID", "1", "KAFKA_PLUGIN_TOKEN", "s3cret")))
+                .isEqualTo(BROKER);
+    }
+
+    @Test
+    void argumentsAreAnotherCommand() throws Exception {
+        assertThat(start(
+                        Map.of("KAFKA_BROKER_ID", "1", "REGENT_CONTAINER_ROOT", directory.toString()),
+                        "drill",
+                        "--kills",
+                        "2"))
+                .containsExactly("drill", "--kills", "2");
+    }
+
+    @Test
+    void argumentsMayBeAnyProgram() throws Exception {
+        assertThat(start(Map.of(), "sh", "-c", "echo one && kafka-topics.sh --list"))
+                .containsExactly("one", "container", "--", "kafka-topics.sh", "--list");
+    }
+
+    @Test
+    void aToolOfKafkaIsFoundUnderAnyPath() throws Exception {
+        assertThat(start(Map.of(), "/opt/bitnami/kafka/bin/kafka-topics.sh", "--list"))
+                .containsExactly("container", "--", "kafka-topics.sh", "--list");
+    }
+
+    @Test
+    void kafkasScriptForABrokerStartsRegents() throws Exception {
+        assertThat(start(
+                        Map.of("REGENT_CONTAINER_ROOT", directory.toString()),
+                        "kafka-server-start.sh",
+                        "my.properties"))
+                .containsExactly("broker", "my.properties");
+        assertThat(directory.resolve("regent.env"))
+                .as("the broker takes no keys from variables")
+                .content()
+                .doesNotContain("REGENT_CONTAINER_ROOT");
+    }
+
+    @Test
+    void theImageHasTheVersionOfTheProject() throws Exception {
+        String version =
+                Files.readString(Path.of("../../pom.xml")).replaceFirst("(?s).*?<version>(.*?)</version>.*", "$1");
+
+        assertThat(Files.readAllLines(SCRIPT.resolveSibling("Containerfile"))).contains("ARG VERSION=" + version);
+    }
+
+    @Test
+    void theGuideShowsTheTestedExampleForTestcontainers() throws Exception {
+        String example = Files.readString(Path.of("../../dist/image-tests/src/test/java/example/RegentContainer.java"));
+
+        assertThat(Path.of("../../docs/guide/container.md"))
+                .content(UTF_8)
+                .contains(example.substring(example.indexOf("class ")));
+    }
+
+    private List<String> start(Map<String, String> environment, String... arguments) throws Exception {
+        Path regent =
+                Files.writeString(directory.resolve("regent"), "#!/bin/sh\nenv > \"$0.env\"\nprintf '%s\\n' \"$@\"\n");
+        assertThat(regent.toFile().setExecutable(true)).isTrue();
+        List<String> command = new ArrayList<>(List.of("/bin/sh", SCRIPT.toString()));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().put("PATH", directory + ":/usr/bin:/bin");
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        List<String> lines = new String(process.getInputStream().readAllBytes(), UTF_8)
+                .lines()
+                .toList();
+        assertThat(process.waitFor()).as(lines.toString()).isZero();
+        return lines;
+    }
+}

@@ -1,0 +1,249 @@
+package io.regent.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code bin/regent} starts in a package, on a Java that only prints its arguments. */
+class LauncherScriptTest {
+    private static final Path SCRIPT = Path.of("../..", "bin", "regent");
+
+    private static final String TRIM = "-XX:TrimNativeHeapInterval=5000";
+    private static final String TRIM_QUIETLY = "-Xlog:trimnative=off";
+    private static final String UNSAFE = "--sun-misc-unsafe-memory-access=allow";
+    private static final String COMPACT = "-XX:+UseCompactObjectHeaders";
+
+    @TempDir
+    private Path directory;
+
+    private Path home;
+
+    @BeforeEach
+    void unpack() throws IOException {
+        home = directory.toRealPath().resolve("it's a päckage");
+        Files.createDirectories(home.resolve("bin"));
+        Files.createDirectories(home.resolve("lib"));
+        Files.copy(SCRIPT, home.resolve("bin/regent"));
+        Files.writeString(home.resolve("lib/cli-1.0.jar"), "one build");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "21, false, false, false",
+        "21.0.1, false, false, false",
+        "21.0.2, false, false, false",
+        "21.0.3, true, false, false",
+        "21.0.13, true, false, false",
+        "22, false, false, false",
+        "22.0.1, true, false, false",
+        "23, true, true, false",
+        "24.0.2, true, true, false",
+        "25, true, true, true",
+        "30.0.1, true, true, true",
+    })
+    void aJavaGetsOnlyOptionsThatItKnows(String version, boolean trim, boolean unsafe, boolean compact)
+            throws Exception {
+        List<String> arguments = run(java(version, release(version, "Any")), "broker");
+        assertThat(arguments.contains(TRIM)).isEqualTo(trim);
+        assertThat(arguments.contains(TRIM_QUIETLY)).isEqualTo(trim);
+        assertThat(arguments.contains(UNSAFE)).isEqualTo(unsafe);
+        assertThat(arguments.contains(COMPACT)).isEqualTo(compact);
+    }
+
+    @Test
+    void aJavaWithoutAReleaseFileIsAskedForItsVersion() throws Exception {
+        List<String> arguments = run(java("23.0.2", null), "broker");
+        assertThat(arguments).contains(UNSAFE).doesNotContain(COMPACT);
+        assertThat(archive(arguments)).contains("23.0.2+7-LTS");
+    }
+
+    @Test
+    void theUsersOptionsReachTheJvmAsTheyAreAndLast() throws Exception {
+        List<String> arguments = run(
+                java("21.0.5", release("21.0.5", "Any")),
+                Map.of("REGENT_HEAP_OPTS", "-Xmx2g", "REGENT_JVM_OPTS", "-XX:+UseZGCC -Dfiles=*"),
+                "broker",
+                "a file.properties");
+        assertThat(arguments)
+                .containsSubsequence(
+                        "-cp",
+                        home + "/lib/cli-1.0.jar",
+                        "@" + home + "/conf/broker.jvm",
+                        "-Xms0",
+                        "-Xmx2g",
+                        "-XX:+UseZGCC",
+                        "-Dfiles=*",
+                        "io.regent.cli.Main",
+                        "broker",
+                        "a file.properties")
+                .doesNotContain("-XX:+IgnoreUnrecognizedVMOptions");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"broker", "zookeeper"})
+    void aServerTakesTheVariablesOfKafkasScripts(String server) throws Exception {
+        Path java = java("25", release("25", "Any"));
+        String jmx = "-Dcom.sun.management.jmxremote.";
+        assertThat(run(
+                        java,
+                        Map.of(
+                                "JMX_PORT",
+                                "9999",
+                                "KAFKA_OPTS",
+                                "-Da=* -Db=1",
+                                "REGENT_JVM_OPTS",
+                                "-Db=2",
+                                "CLASSPATH",
+                                "/my plugins/*"),
+                        server))
+                .contains(
+                        home + "/lib/cli-1.0.jar:/my plugins/*",
+                        jmx + "port=9999",
+                        jmx + "rmi.port=9999",
+                        jmx + "authenticate=false")
+                .containsSubsequence("-Da=*", "-Db=1", "-Db=2");
+        assertThat(run(java, Map.of("JMX_PORT", "9999", "KAFKA_JMX_OPTS", jmx + "rmi.port=1"), server))
+                .containsSubsequence(jmx + "rmi.port=9999", jmx + "rmi.port=1")
+                .doesNotContain(jmx + "authenticate=false");
+        assertThat(run(java, server)).noneMatch(argument -> argument.startsWith(jmx));
+    }
+
+    @Test
+    void aBrokerTakesKafkasHeapOptionsUnlessItHasRegents() throws Exception {
+        Path java = java("25", release("25", "Any"));
+
+        assertThat(run(java, Map.of("KAFKA_HEAP_OPTS", "-Xmx1g"), "broker")).contains("-Xmx1g");
+        assertThat(run(java, Map.of("KAFKA_HEAP_OPTS", "-Xmx1g", "REGENT_HEAP_OPTS", "-Xmx2g"), "broker"))
+                .contains("-Xmx2g")
+                .doesNotContain("-Xmx1g");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"check", "replicas", "maintenance", "migrate"})
+    void aCommandThatReadsZooKeeperGetsTheLoginAndPlugInsOfTheNodeButNotItsJmxPort(String command) throws Exception {
+        Map<String, String> ofNode = Map.of("KAFKA_OPTS", "-Da=1", "CLASSPATH", "/plugins/*", "JMX_PORT", "9999");
+        assertThat(run(java("25", release("25", "Any")), ofNode, command))
+                .contains("-Da=1", home + "/lib/cli-1.0.jar:/plugins/*", "-Xmx2g")
+                .noneMatch(line -> line.contains("jmxremote"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topic", "produce", "consume", "group", "user", "health", "feature"})
+    void aClientCommandGetsThePropertiesOfKafkaOptsButNotThePortsOfABroker(String command) throws Exception {
+        String ofBroker = "-javaagent:exporter.jar=9999 -Da=1 -Dcom.sun.management.jmxremote.port=9999";
+        assertThat(run(java("25", release("25", "Any")), Map.of("KAFKA_OPTS", ofBroker), command))
+                .contains("-Da=1")
+                .noneMatch(line -> line.endsWith("=9999"));
+    }
+
+    @Test
+    void aClusterSaysThatItsNodesCannotShareAJmxPort() throws Exception {
+        assertThat(run(java("25", release("25", "Any")), Map.of("JMX_PORT", "9999"), "cluster", "up"))
+                .anyMatch(line -> line.contains("JMX_PORT"))
+                .noneMatch(line -> line.contains("jmxremote"));
+    }
+
+    @Test
+    void anArchiveBelongsToOneBuildAndOneJava() throws Exception {
+        String first = archive(run(java("21.0.5", release("21.0.5", "One")), "broker"));
+        assertThat(first).startsWith(directory.toRealPath() + "/cache/").contains("One-21.0.5");
+        assertThat(archive(run(java("21.0.5", release("21.0.5", "Another")), "broker")))
+                .isNotEqualTo(first);
+        assertThat(archive(run(java("21.0.6", release("21.0.6", "One")), "broker")))
+                .isNotEqualTo(first);
+        Files.writeString(home.resolve("lib/cli-1.0.jar"), "next build");
+        assertThat(archive(run(java("21.0.5", release("21.0.5", "One")), "broker")))
+                .isNotEqualTo(first);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"21.0.5, -XX:SharedArchiveFile=", "25, -XX:AOTCache="})
+    void anArchiveIsUsedOnceItExistsWithItsProfiles(String version, String option) throws Exception {
+        Path java = java(version, release(version, "Any"));
+        Path archive = Path.of(archive(run(java, "broker")));
+        assertThat(run(java, "broker")).doesNotContain(option + archive);
+        Files.createDirectories(archive.getParent());
+        Files.createFile(archive);
+        assertThat(run(java, "broker")).contains(option + archive);
+    }
+
+    @Test
+    void symlinksLeadToThePackage() throws Exception {
+        Path java = java("25", release("25", "Any"));
+        Path link = Files.createSymbolicLink(directory.resolve("absolute"), home.resolve("bin/regent"));
+        Path second = Files.createSymbolicLink(directory.resolve("relative"), link.getFileName());
+        assertThat(run(second, java, Map.of(), "--version")).contains("-Dregent.home=" + home);
+    }
+
+    private static String archive(List<String> arguments) {
+        String option = "-Dregent.jvm.archive=";
+        return arguments.stream()
+                .filter(argument -> argument.startsWith(option))
+                .findFirst()
+                .orElseThrow()
+                .substring(option.length());
+    }
+
+    private static String release(String version, String vendor) {
+        return "IMPLEMENTOR=\"" + vendor + "\"\nJAVA_RUNTIME_VERSION=\"" + version + "+7\"\nJAVA_VERSION=\"" + version
+                + "\"\n";
+    }
+
+    /** A Java that prints its arguments, a line each. Its file "release" has this text; null for no such file. */
+    private Path java(String version, String release) throws IOException {
+        Path installation = Files.createTempDirectory(directory, "java");
+        Path program = Files.createDirectory(installation.resolve("bin")).resolve("java");
+        Files.writeString(program, """
+                #!/bin/sh
+                if [ "$1" = -version ]; then
+                    echo 'openjdk version "%1$s" 2026-01-20' >&2
+                    echo 'OpenJDK Runtime Environment (build %1$s+7-LTS)' >&2
+                else
+                    printf '%%s\\n' "$@"
+                fi
+                """.formatted(version));
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+        if (release != null) {
+            Files.writeString(installation.resolve("release"), release);
+        }
+        return installation;
+    }
+
+    private List<String> run(Path java, String... arguments) throws Exception {
+        return run(java, Map.of(), arguments);
+    }
+
+    private List<String> run(Path java, Map<String, String> environment, String... arguments) throws Exception {
+        return run(home.resolve("bin/regent"), java, environment, arguments);
+    }
+
+    private List<String> run(Path script, Path java, Map<String, String> environment, String... arguments)
+            throws Exception {
+        List<String> command = new ArrayList<>(List.of("/bin/sh", script.toString()));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().put("PATH", "/usr/bin:/bin");
+        builder.environment().put("JAVA_HOME", java.toString());
+        builder.environment().put("REGENT_CACHE_DIR", directory.toRealPath() + "/cache");
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        List<String> lines = new String(process.getInputStream().readAllBytes(), UTF_8)
+                .lines()
+                .toList();
+        assertThat(process.waitFor()).as(lines.toString()).isZero();
+        return lines;
+    }
+}

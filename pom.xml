@@ -4,7 +4,7 @@
 
   <groupId>io.regent</groupId>
   <artifactId>regent</artifactId>
-  <version>0.9.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Regent</name>
   <description>A Kafka-compatible broker cluster with a ZooKeeper-elected controller</description>
@@ -45,6 +45,8 @@
   </modules>
 
   <properties>
+    <!-- The version of all modules. -->
+    <revision>0.9.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The time of all files in archives: the same sources make the same package. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -531,6 +533,25 @@
             </goals>
             <configuration>
               <version>[21,)</version>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- An installed or published pom needs the version in place of its property. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.regent</groupId>
     <artifactId>regent</artifactId>
-    <version>0.9.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>metadata-model</artifactId>
   <name>Regent :: metadata-model</name>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.regent</groupId>
     <artifactId>regent</artifactId>
-    <version>0.9.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>testkit</artifactId>
   <name>Regent :: testkit</name>

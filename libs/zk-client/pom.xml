@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.regent</groupId>
     <artifactId>regent</artifactId>
-    <version>0.9.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>zk-client</artifactId>

@@ -4,7 +4,7 @@
   <!-- Stands apart from the parent: a peer runs in its own JVM with its own versions of everything. -->
   <groupId>io.regent.peers</groupId>
   <artifactId>clients-old</artifactId>
-  <version>0.9.0</version>
+  <version>1</version>
   <packaging>pom</packaging>
   <name>Regent :: peers :: clients-old</name>
   <description>Apache Kafka's Java clients of older lines, each to be run with slf4j-api alone</description>

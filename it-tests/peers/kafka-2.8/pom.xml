@@ -4,7 +4,7 @@
   <!-- Stands apart from the parent: a peer runs in its own JVM with its own versions of everything. -->
   <groupId>io.regent.peers</groupId>
   <artifactId>kafka-2.8</artifactId>
-  <version>0.9.0</version>
+  <version>1</version>
   <packaging>pom</packaging>
   <name>Regent :: peers :: kafka-2.8</name>
   <description>Apache Kafka 2.8, the first line with topic ids: its broker</description>

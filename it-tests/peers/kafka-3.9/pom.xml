@@ -4,7 +4,7 @@
   <!-- Stands apart from the parent: a peer runs in its own JVM with its own versions of everything. -->
   <groupId>io.regent.peers</groupId>
   <artifactId>kafka-3.9</artifactId>
-  <version>0.9.0</version>
+  <version>1</version>
   <packaging>pom</packaging>
   <name>Regent :: peers :: kafka-3.9</name>
   <description>Apache Kafka 3.9: its broker and its command-line tools</description>

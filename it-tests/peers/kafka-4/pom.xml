@@ -4,7 +4,7 @@
   <!-- Stands apart from the parent: a peer runs in its own JVM with its own versions of everything. -->
   <groupId>io.regent.peers</groupId>
   <artifactId>kafka-4</artifactId>
-  <version>0.9.0</version>
+  <version>1</version>
   <packaging>pom</packaging>
   <name>Regent :: peers :: kafka-4</name>
   <description>The newest Apache Kafka 4: its broker and controller</description>

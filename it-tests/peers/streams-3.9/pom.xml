@@ -4,7 +4,7 @@
   <!-- Stands apart from the parent: a peer runs in its own JVM with its own versions of everything. -->
   <groupId>io.regent.peers</groupId>
   <artifactId>streams-3.9</artifactId>
-  <version>0.9.0</version>
+  <version>1</version>
   <packaging>pom</packaging>
   <name>Regent :: peers :: streams-3.9</name>
   <description>Kafka Streams 3.9, apart from the broker: its test jar would configure the broker's log</description>

@@ -38,7 +38,7 @@ class BuildScriptTest {
 
     /** Returns the directory of the jars. */
     private Path build(String version) throws Exception {
-        Files.writeString(clone.resolve("pom.xml"), "<project>\n  <version>" + version + "</version>\n</project>\n");
+        Files.writeString(clone.resolve("pom.xml"), "<project>\n  <revision>" + version + "</revision>\n</project>\n");
         ProcessBuilder builder = new ProcessBuilder(
                         "/bin/sh", clone.resolve("bin/build").toString(), "unused-jdk")
                 .redirectErrorStream(true);

@@ -61,11 +61,16 @@ class ContainerStartTest {
     }
 
     @Test
-    void theImageHasTheVersionOfTheProject() throws Exception {
+    void theImageAndTheExamplesHaveTheVersionOfTheProject() throws Exception {
         String version =
-                Files.readString(Path.of("../../pom.xml")).replaceFirst("(?s).*?<version>(.*?)</version>.*", "$1");
+                Files.readString(Path.of("../../pom.xml")).replaceFirst("(?s).*?<revision>(.*?)</revision>.*", "$1");
 
         assertThat(Files.readAllLines(SCRIPT.resolveSibling("Containerfile"))).contains("ARG VERSION=" + version);
+        for (String example : List.of("example", "spring-example")) {
+            assertThat(Path.of("../../testkit", example, "pom.xml"))
+                    .content()
+                    .contains("<version>" + version + "</version>");
+        }
     }
 
     @Test

@@ -719,6 +719,7 @@
               <java>
                 <palantirJavaFormat>
                   <version>${palantir.version}</version>
+                  <formatJavadoc>true</formatJavadoc>
                 </palantirJavaFormat>
                 <removeUnusedImports/>
               </java>

@@ -38,8 +38,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The configuration of one broker: server.properties under Kafka's own keys, checked as a whole, plus Regent's keys.
  *
- * <p>Immutable. Every key of Kafka 3.9 can be read by name ({@code getInt}, {@code getLong}, ...). The accessors below are for keys
- * that Regent uses itself, each named after its key. Dynamic values are in ZooKeeper, and {@code DynamicConfig} applies them.
+ * <p>Immutable. Every key of Kafka 3.9 can be read by name ({@code getInt}, {@code getLong}, ...). The accessors below
+ * are for keys that Regent uses itself, each named after its key. Dynamic values are in ZooKeeper, and
+ * {@code DynamicConfig} applies them.
  */
 public final class BrokerConfig extends AbstractConfig {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerConfig.class);
@@ -127,7 +128,10 @@ public final class BrokerConfig extends AbstractConfig {
         return kept.isEmpty() ? config : config.with(kept);
     }
 
-    /** Replaces the variables of {@code config.providers}. Must come before validation, since a variable may stand for a number. */
+    /**
+     * Replaces the variables of {@code config.providers}. Must come before validation, since a variable may stand for a
+     * number.
+     */
     private static Map<String, String> resolved(Map<String, String> properties) {
         try {
             return new AbstractConfig(new ConfigDef(), properties, false).originalsStrings();

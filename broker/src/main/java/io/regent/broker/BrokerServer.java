@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A running broker: starts it, shuts it down, and returns its addresses.
  *
- * <p>Thread-safe. When its ZooKeeper session expires, the broker registers again. While ZooKeeper cannot be reached, it continues
- * to serve the partitions that it leads.
+ * <p>Thread-safe. When its ZooKeeper session expires, the broker registers again. While ZooKeeper cannot be reached, it
+ * continues to serve the partitions that it leads.
  */
 public final class BrokerServer {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerServer.class);
@@ -68,9 +68,11 @@ public final class BrokerServer {
     }
 
     /**
-     * Starts a broker, as {@link #start(BrokerConfig)} does, for a process that is to end when an essential thread of the broker dies.
+     * Starts a broker, as {@link #start(BrokerConfig)} does, for a process that is to end when an essential thread of
+     * the broker dies.
      *
-     * @param onThreadDeath is called with the reason before the broker stops itself, also during the start. The heap may be full then.
+     * @param onThreadDeath is called with the reason before the broker stops itself, also during the start. The heap
+     *     may be full then.
      */
     public static BrokerServer start(BrokerConfig config, Consumer<String> onThreadDeath) {
         long startNs = System.nanoTime();
@@ -176,7 +178,8 @@ public final class BrokerServer {
     }
 
     /**
-     * Sends CreateTopics to the controller as this broker, so the caller needs no listener or login. Does not wait for leaders.
+     * Sends CreateTopics to the controller as this broker, so the caller needs no listener or login. Does not wait for
+     * leaders.
      *
      * @return the outcome for each topic; fails if no controller responds in time
      */
@@ -222,9 +225,10 @@ public final class BrokerServer {
     }
 
     /**
-     * Ends the broker as {@code kill -9} ends its process, as far as clients, other nodes, ZooKeeper and the log directories can
-     * tell: its connections break, its ZooKeeper session stays until it expires, and the next start has to recover the logs. For
-     * tests of programs that embed a broker. Returns when everything in this process has ended.
+     * Ends the broker as {@code kill -9} ends its process, as far as clients, other nodes, ZooKeeper and the log
+     * directories can tell: its connections break, its ZooKeeper session stays until it expires, and the next start has
+     * to recover the logs. For tests of programs that embed a broker. Returns when everything in this process has
+     * ended.
      */
     public void kill() {
         if (!stopping.compareAndSet(false, true)) {
@@ -242,8 +246,9 @@ public final class BrokerServer {
     }
 
     /**
-     * Makes the broker hang, as SIGSTOP does to its process: the system still accepts connections, but no request or response is sent,
-     * and the ZooKeeper session expires in time. Ends with {@link #resume}, {@link #shutdown} or {@link #kill}. For tests.
+     * Makes the broker hang, as SIGSTOP does to its process: the system still accepts connections, but no request or
+     * response is sent, and the ZooKeeper session expires in time. Ends with {@link #resume}, {@link #shutdown} or
+     * {@link #kill}. For tests.
      */
     public void hang() {
         running.faults().hang();
@@ -254,7 +259,10 @@ public final class BrokerServer {
         running.faults().resume();
     }
 
-    /** After the death of a thread, the parts' state is unknown: they are cut off as by {@link #kill}, and the logs stay unclean. */
+    /**
+     * After the death of a thread, the parts' state is unknown: they are cut off as by {@link #kill}, and the logs stay
+     * unclean.
+     */
     private void closeParts() {
         Optional<String> death = threads.stopWatching();
         if (death.isPresent()) {
@@ -288,8 +296,8 @@ public final class BrokerServer {
     }
 
     /**
-     * Why the broker has stopped by itself, in one sentence, as when its last log directory failed or an essential thread died; {@link #awaitTermination}
-     * returns then. Empty while it runs, and after a {@link #shutdown}.
+     * Why the broker has stopped by itself, in one sentence, as when its last log directory failed or an essential
+     * thread died; {@link #awaitTermination} returns then. Empty while it runs, and after a {@link #shutdown}.
      */
     public Optional<String> failure() {
         return Optional.ofNullable(failure);

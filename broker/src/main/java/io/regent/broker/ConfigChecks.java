@@ -19,12 +19,16 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 import org.apache.kafka.storage.internals.log.CleanerConfig;
 
 /**
- * Checks a broker's configuration beyond the type and range of each value: combinations, and settings that Regent lacks.
+ * Checks a broker's configuration beyond the type and range of each value: combinations, and settings that Regent
+ * lacks.
  *
  * <p>Pure functions that return messages. Each message contains the key, the value and the reason.
  */
 final class ConfigChecks {
-    /** Kafka's switches for migration and storage that Regent does not support. Ignoring them silently would mislead users. */
+    /**
+     * Kafka's switches for migration and storage that Regent does not support. Ignoring them silently would mislead
+     * users.
+     */
     private static final Map<String, String> SWITCHES_WITHOUT_EFFECT_HERE = Map.of(
             KRaftConfigs.MIGRATION_ENABLED_CONFIG, "migration to KRaft is not supported",
             RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP, "tiered storage is not supported");

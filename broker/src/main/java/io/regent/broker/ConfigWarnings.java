@@ -31,7 +31,8 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
 /**
  * Finds settings with which a broker starts, although they do nothing or are probably not intended.
  *
- * <p>Apache Kafka refuses some of them. Regent only warns, since earlier releases accepted such files. Used once, by one thread.
+ * <p>Apache Kafka refuses some of them. Regent only warns, since earlier releases accepted such files. Used once, by
+ * one thread.
  */
 public final class ConfigWarnings {
 

@@ -22,8 +22,8 @@ import org.apache.kafka.server.config.ReplicationConfigs;
 /**
  * A broker's listeners: the addresses that it binds and advertises, and the inter-broker listener, by Kafka's rules.
  *
- * <p>Immutable, and parsed by pure functions that open no socket. The caller supplies the canonical host name if it is needed.
- * Errors are collected as messages that contain the key.
+ * <p>Immutable, and parsed by pure functions that open no socket. The caller supplies the canonical host name if it is
+ * needed. Errors are collected as messages that contain the key.
  *
  * @param bound one endpoint for each listener; an empty host means all interfaces
  * @param advertised the endpoints for clients and other brokers; hosts are never empty
@@ -68,7 +68,10 @@ public record ListenerConfig(
         return new ListenerName(endpoint.listenerName().orElseThrow());
     }
 
-    /** Parses and validates the listeners. Adds a message to {@code problems} for each error, and returns null if there is any. */
+    /**
+     * Parses and validates the listeners. Adds a message to {@code problems} for each error, and returns null if there
+     * is any.
+     */
     static ListenerConfig parse(Source source, Supplier<String> canonicalHostName, List<String> problems) {
         int before = problems.size();
         Map<ListenerName, SecurityProtocol> protocols = parseProtocolMap(source.protocolMap(), problems);

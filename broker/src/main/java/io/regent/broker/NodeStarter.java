@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 /**
  * Starts the parts of a node for {@link BrokerServer}. Programs that embed a broker do not use it.
  *
- * <p>The parts use this package's {@link BrokerConfig}, so this package does not refer to them. It finds {@code BrokerAssembly} as a service.
+ * <p>The parts use this package's {@link BrokerConfig}, so this package does not refer to them. It finds
+ * {@code BrokerAssembly} as a service.
  */
 public interface NodeStarter {
     /**

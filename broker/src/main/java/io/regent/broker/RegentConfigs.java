@@ -303,8 +303,8 @@ public final class RegentConfigs {
     /**
      * The entries of a value of {@link #ADMIN_USERS_CONFIG}, each as name:password; none for null.
      *
-     * @throws ConfigException if an entry lacks its name or password. A blank value is an error too, since it is usually a
-     *     variable that was not set
+     * @throws ConfigException if an entry lacks its name or password. A blank value is an error too, since it is
+     *     usually a variable that was not set
      */
     public static List<Password> adminUsers(Password value) {
         List<Password> users = new ArrayList<>();

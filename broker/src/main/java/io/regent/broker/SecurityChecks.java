@@ -16,7 +16,10 @@ import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** Checks the security keys of a broker's listeners. Pure functions that return messages, which never quote a JAAS entry. */
+/**
+ * Checks the security keys of a broker's listeners. Pure functions that return messages, which never quote a JAAS
+ * entry.
+ */
 final class SecurityChecks {
     private static final String MECHANISMS = BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG;
     private static final String INTER_BROKER = BrokerSecurityConfigs.SASL_MECHANISM_INTER_BROKER_PROTOCOL_CONFIG;

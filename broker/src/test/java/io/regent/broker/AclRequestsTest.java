@@ -42,7 +42,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The built-in authorizer of one broker, which allows everyone where no ACL is found. Each test has its own resources. */
+/**
+ * The built-in authorizer of one broker, which allows everyone where no ACL is found. Each test has its own resources.
+ */
 class AclRequestsTest {
     private static final ResourcePattern CLUSTER = resource(ResourceType.CLUSTER, "kafka-cluster");
 

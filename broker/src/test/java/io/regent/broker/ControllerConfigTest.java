@@ -23,7 +23,10 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What server.properties says of the controller is what it decides by; each value here leads elsewhere than the default. */
+/**
+ * What server.properties says of the controller is what it decides by; each value here leads elsewhere than the
+ * default.
+ */
 class ControllerConfigTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -265,7 +265,10 @@ class DynamicListenersTest {
         await().until(() -> served(broker).equals(otherName.chain().getFirst()));
     }
 
-    /** The second broker trusts only the new authority, so both the controller's link and the fetcher need the renewed key. */
+    /**
+     * The second broker trusts only the new authority, so both the controller's link and the fetcher need the renewed
+     * key.
+     */
     @Test
     void connectionsToOtherBrokersUseTheRenewedStores() throws Exception {
         Identity next = TestCertificates.untrusted(BROKER);

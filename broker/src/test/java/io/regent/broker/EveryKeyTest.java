@@ -34,8 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * No key of Apache Kafka is taken and ignored: a part of a running broker reads it, or it is refused, or it is on the list of
- * {@link KeysWithoutEffect}. Kafka's {@link AbstractConfig} records what is read; reads by the checks of values do not count.
+ * No key of Apache Kafka is taken and ignored: a part of a running broker reads it, or it is refused, or it is on the
+ * list of {@link KeysWithoutEffect}. Kafka's {@link AbstractConfig} records what is read; reads by the checks of values
+ * do not count.
  */
 class EveryKeyTest {
     private static final Map<String, String> REFUSED = Map.of(
@@ -74,7 +75,10 @@ class EveryKeyTest {
             Pattern.compile("ssl\\..*|sasl\\..*|connections\\.max\\.reauth\\.ms"
                     + "|connection\\.failed\\.authentication\\.delay\\.ms|regent\\.login\\.timeout\\.ms");
 
-    /** {@code DynamicListenersTest} shows the effect of a change; the last one applies to listeners that open afterwards. */
+    /**
+     * {@code DynamicListenersTest} shows the effect of a change; the last one applies to listeners that open
+     * afterwards.
+     */
     private static final List<String> OF_THE_SET_OF_LISTENERS =
             List.of("listeners", "advertised.listeners", "listener.security.protocol.map", "principal.builder.class");
 

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Broker 3 cannot reach ZooKeeper when broker 1 dies, which is the controller, both coordinators and the leader of all partitions.
- * Clients log in with SCRAM, and the authorizer checks their requests.
+ * Broker 3 cannot reach ZooKeeper when broker 1 dies, which is the controller, both coordinators and the leader of all
+ * partitions. Clients log in with SCRAM, and the authorizer checks their requests.
  */
 @Tag("thorough")
 class FailoverWithoutSessionTest {

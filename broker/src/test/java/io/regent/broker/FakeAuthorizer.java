@@ -20,7 +20,10 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
-/** Gives a {@code TestClient} exactly the rights that the test has granted, none implied, and all other clients every right. */
+/**
+ * Gives a {@code TestClient} exactly the rights that the test has granted, none implied, and all other clients every
+ * right.
+ */
 public final class FakeAuthorizer implements Authorizer {
     /** An operation on all resources of a type. */
     public record Right(AclOperation operation, ResourceType type) {}

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
-/** Fails a test class after which Netty has reported a buffer that was never released. It applies to all tests of the module. */
+/**
+ * Fails a test class after which Netty has reported a buffer that was never released. It applies to all tests of the
+ * module.
+ */
 public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
     private final Queue<String> leaks = new ConcurrentLinkedQueue<>();
 

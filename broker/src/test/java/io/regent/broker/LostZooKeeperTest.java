@@ -43,7 +43,9 @@ import org.slf4j.LoggerFactory;
 @Tag("thorough")
 class LostZooKeeperTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** More than a broker and its topics cause: until then ZooKeeper refuses clients that have seen more than it has. */
+    /**
+     * More than a broker and its topics cause: until then ZooKeeper refuses clients that have seen more than it has.
+     */
     private static final int TRANSACTIONS = 1_000;
 
     private static final String KEPT = "kept";

@@ -82,7 +82,10 @@ class RequestRightsTest {
     private static final Set<ApiKeys> OPEN = EnumSet.of(
             ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE, ApiKeys.DESCRIBE_CLUSTER);
 
-    /** Refused before any right is checked: tokens on a PLAINTEXT listener, and a feature that is off. See {@link Kafka4RequestsTest}. */
+    /**
+     * Refused before any right is checked: tokens on a PLAINTEXT listener, and a feature that is off. See
+     * {@link Kafka4RequestsTest}.
+     */
     private static final Map<ApiKeys, Errors> REFUSED = Map.of(
             ApiKeys.CREATE_DELEGATION_TOKEN, Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
             ApiKeys.RENEW_DELEGATION_TOKEN, Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,

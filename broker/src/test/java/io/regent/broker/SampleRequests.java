@@ -21,7 +21,8 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Makes a well-formed request of any api key and version from its schema. Every list has one element, and every string is the same name.
+ * Makes a well-formed request of any api key and version from its schema. Every list has one element, and every string
+ * is the same name.
  *
  * @param fields values by field name, such as {@code replica_id}, for the versions that have the field
  */

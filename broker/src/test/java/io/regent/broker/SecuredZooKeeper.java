@@ -16,7 +16,9 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZKUtil;
 
-/** A ZooKeeper server with TLS or SASL for one test, and the keys of servers and clients. Every map is new and mutable. */
+/**
+ * A ZooKeeper server with TLS or SASL for one test, and the keys of servers and clients. Every map is new and mutable.
+ */
 final class SecuredZooKeeper implements AutoCloseable {
 
     static final String PASSWORD = "kafka-secret";

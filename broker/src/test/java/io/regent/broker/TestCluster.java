@@ -15,8 +15,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.util.ServiceUtils;
 
 /**
- * A cluster of brokers over a real ZooKeeper, which end with the test. All clusters share one ZooKeeper server, each in a
- * chroot of its own.
+ * A cluster of brokers over a real ZooKeeper, which end with the test. All clusters share one ZooKeeper server, each in
+ * a chroot of its own.
  */
 public final class TestCluster implements AutoCloseable {
     private static final AtomicInteger CLUSTERS = new AtomicInteger();

@@ -31,7 +31,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transactions of Kafka's Java client while coordinators move and topics are deleted. Broker 1 coordinates at first. */
+/**
+ * Transactions of Kafka's Java client while coordinators move and topics are deleted. Broker 1 coordinates at first.
+ */
 class TransactionsAcrossBrokersTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final String ID = "transfer";

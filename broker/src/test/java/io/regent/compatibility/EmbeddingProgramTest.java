@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A program that embeds a broker, written against commit 1b3762d: it calls every public method that there was. It changes
- * only where it did not compile at that commit.
+ * A program that embeds a broker, written against commit 1b3762d: it calls every public method that there was. It
+ * changes only where it did not compile at that commit.
  */
 class EmbeddingProgramTest {
     private static final ListenerName INSIDE = new ListenerName("INSIDE");

@@ -34,7 +34,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every MBean that a broker and controller of a released commit registered is there under its name, with its attributes. */
+/**
+ * Every MBean that a broker and controller of a released commit registered is there under its name, with its
+ * attributes.
+ */
 class JmxNamesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -6,7 +6,9 @@ import io.regent.testing.Signatures;
 import io.regent.testing.Tables;
 import org.junit.jupiter.api.Test;
 
-/** A program that was compiled against a released commit finds every public member of the classes that embed a broker. */
+/**
+ * A program that was compiled against a released commit finds every public member of the classes that embed a broker.
+ */
 class PublicSignaturesTest {
     @Test
     void everyPublicMemberStillExists() throws ClassNotFoundException {

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every key of server.properties that a released commit knew is known, has the same type, and means the same when it is not set. */
+/**
+ * Every key of server.properties that a released commit knew is known, has the same type, and means the same when it is
+ * not set.
+ */
 class ServerPropertiesTest {
 
     @Test

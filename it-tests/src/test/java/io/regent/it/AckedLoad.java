@@ -22,8 +22,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 
 /**
- * Writes numbered records to a topic at a steady rate with an idempotent producer and acks=all, and records which of them
- * are acknowledged, while a test kills or pauses nodes.
+ * Writes numbered records to a topic at a steady rate with an idempotent producer and acks=all, and records which of
+ * them are acknowledged, while a test kills or pauses nodes.
  */
 final class AckedLoad implements AutoCloseable {
 
@@ -53,7 +53,9 @@ final class AckedLoad implements AutoCloseable {
         this(Map.of("bootstrap.servers", bootstrap), topic, SMALL_BURST);
     }
 
-    /** The same records in fewer requests, for a test of minutes that is not about the requests that a fault interrupts. */
+    /**
+     * The same records in fewer requests, for a test of minutes that is not about the requests that a fault interrupts.
+     */
     static AckedLoad inLargeBursts(ItCluster cluster, String topic) {
         return new AckedLoad(cluster.clientSettings(), topic, LARGE_BURST);
     }
@@ -97,7 +99,9 @@ final class AckedLoad implements AutoCloseable {
         return "record-" + number;
     }
 
-    /** Waits until all of the next {@code records} records are acknowledged, which takes a leader for every partition. */
+    /**
+     * Waits until all of the next {@code records} records are acknowledged, which takes a leader for every partition.
+     */
     void awaitMore(int records) {
         int first = sent;
         Set<String> awaited = IntStream.range(first, first + records)

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A fast failover among Regent's brokers costs no record. The brokers reach each other over proxies, and clients reach them directly. */
+/**
+ * A fast failover among Regent's brokers costs no record. The brokers reach each other over proxies, and clients reach
+ * them directly.
+ */
 class AcknowledgedRecordsIT {
     /** No session ends in a pause, even on a busy machine. */
     private static final Map<String, String> SETTINGS = Settings.merged(
@@ -43,7 +46,10 @@ class AcknowledgedRecordsIT {
         failures.leaderReturnsAtOnceWithoutItsTail().assertHealsWithoutLoss();
     }
 
-    /** Without proxies each death is noticed at once. The brokers that return wait for the session of the dead controller. */
+    /**
+     * Without proxies each death is noticed at once. The brokers that return wait for the session of the dead
+     * controller.
+     */
     @Tag("thorough")
     @Test
     void deathsInQuickSuccessionLoseNothingThoughTheLastLosesItsTail() throws Exception {

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Apache Kafka's brokers under a Regent node with the role controller only keep what they keep under their own controller. */
+/**
+ * Apache Kafka's brokers under a Regent node with the role controller only keep what they keep under their own
+ * controller.
+ */
 @Tag("thorough")
 class AcknowledgedRecordsOnKafkaIT {
     @TempDir

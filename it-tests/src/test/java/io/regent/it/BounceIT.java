@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The scenarios of Kafka's own system tests, under acks=all load with three replicas and min.insync.replicas=2: each acknowledged
- * record is consumed once.
+ * The scenarios of Kafka's own system tests, under acks=all load with three replicas and min.insync.replicas=2: each
+ * acknowledged record is consumed once.
  */
 @Tag("thorough")
 class BounceIT {

@@ -60,7 +60,9 @@ class BrokerQueriesIT {
     private static final Map<String, String> SETTINGS =
             Map.of(MIN_ISR, "2", "controlled.shutdown.retry.backoff.ms", "100");
 
-    /** Larger than what the controller fetches from a partition of an old broker, unless it is the first of the request. */
+    /**
+     * Larger than what the controller fetches from a partition of an old broker, unless it is the first of the request.
+     */
     private static final String VALUE = "v".repeat(100_000);
 
     @AutoClose

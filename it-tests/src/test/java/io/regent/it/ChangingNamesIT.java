@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Brokers that know each other and their ZooKeeper by names, which fail or change, under the load of a producer with acks=all. */
+/**
+ * Brokers that know each other and their ZooKeeper by names, which fail or change, under the load of a producer with
+ * acks=all.
+ */
 @Tag("thorough")
 class ChangingNamesIT {
 

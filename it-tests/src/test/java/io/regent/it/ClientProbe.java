@@ -20,8 +20,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.AppInfoParser;
 
 /**
- * Creates and lists a topic, produces to it and consumes from it in a group, with the Java clients on its class path and default
- * settings.
+ * Creates and lists a topic, produces to it and consumes from it in a group, with the Java clients on its class path
+ * and default settings.
  *
  * <p>A program of its own: {@code ClientProbe BOOTSTRAP TOPIC RECORDS}. Prints one line and exits with 0 on success.
  */

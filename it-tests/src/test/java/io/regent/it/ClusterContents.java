@@ -27,8 +27,8 @@ import org.apache.kafka.common.utils.Sanitizer;
 import org.awaitility.Awaitility;
 
 /**
- * Everything in a cluster that has to outlive a change of its software, as clients see it. Two of them are equal if nothing was
- * lost or changed.
+ * Everything in a cluster that has to outlive a change of its software, as clients see it. Two of them are equal if
+ * nothing was lost or changed.
  *
  * @param clusterId the id that the brokers report
  * @param replicas the ids and racks of each partition's replicas

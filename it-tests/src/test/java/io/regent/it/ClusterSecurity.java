@@ -13,8 +13,8 @@ import java.util.Map;
 import org.apache.zookeeper.data.Id;
 
 /**
- * One of the usual ways in which brokers prove who they are to each other and to ZooKeeper. The brokers' principal is {@code
- * User:kafka}, and their listener has the name {@code BROKERS}.
+ * One of the usual ways in which brokers prove who they are to each other and to ZooKeeper. The brokers' principal is
+ * {@code User:kafka}, and their listener has the name {@code BROKERS}.
  *
  * @param protocol of that listener
  * @param brokers keys of each server.properties

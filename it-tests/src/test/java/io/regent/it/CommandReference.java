@@ -14,7 +14,10 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Writes each command with its purpose and the names of its arguments, and describes the options that many commands share once. */
+/**
+ * Writes each command with its purpose and the names of its arguments, and describes the options that many commands
+ * share once.
+ */
 final class CommandReference {
 
     /** The headings of the shared groups of options, by the name of their mixin's class. */

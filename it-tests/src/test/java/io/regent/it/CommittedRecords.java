@@ -15,7 +15,9 @@ import org.awaitility.Awaitility;
 final class CommittedRecords {
     private CommittedRecords() {}
 
-    /** The values of a topic's records, in the order of each partition. Waits until all of its transactions have ended. */
+    /**
+     * The values of a topic's records, in the order of each partition. Waits until all of its transactions have ended.
+     */
     static List<String> of(String bootstrap, String topic) {
         return of(Map.of("bootstrap.servers", bootstrap), topic);
     }

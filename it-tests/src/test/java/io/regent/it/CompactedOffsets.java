@@ -24,7 +24,10 @@ import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
 import org.awaitility.Awaitility;
 
-/** Lets the brokers' cleaners compact the only partition of {@code __consumer_offsets}, and checks the result in their files. */
+/**
+ * Lets the brokers' cleaners compact the only partition of {@code __consumer_offsets}, and checks the result in their
+ * files.
+ */
 final class CompactedOffsets {
     private static final TopicPartition PARTITION = new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, 0);
 

@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A cluster of Apache Kafka 3.9.2 and one of Regent get the same requests, and differ only as {@code docs/reference/conformance.md} says.
- * The tests run in order, as the MBeans show what the scripts have done.
+ * A cluster of Apache Kafka 3.9.2 and one of Regent get the same requests, and differ only as
+ * {@code docs/reference/conformance.md} says. The tests run in order, as the MBeans show what the scripts have done.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("thorough")

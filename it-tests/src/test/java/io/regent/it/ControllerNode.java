@@ -19,8 +19,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 
 /**
- * A preferred node with the role controller only, beside the brokers of a cluster. A test can start, stop and kill it repeatedly,
- * with the same id and port.
+ * A preferred node with the role controller only, beside the brokers of a cluster. A test can start, stop and kill it
+ * repeatedly, with the same id and port.
  *
  * <p>One thread. {@link #close} kills its process.
  */
@@ -28,7 +28,9 @@ final class ControllerNode implements AutoCloseable {
 
     static final int ID = 9;
 
-    /** A client may ask this node for a topic that does not exist yet, and the node then creates it with its own values. */
+    /**
+     * A client may ask this node for a topic that does not exist yet, and the node then creates it with its own values.
+     */
     private static final List<String> KEYS_OF_NEW_TOPICS = List.of(
             "num.partitions",
             "default.replication.factor",

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A preferred Regent node with the role controller only is added to a running cluster of Apache Kafka brokers, and removed again.
+ * A preferred Regent node with the role controller only is added to a running cluster of Apache Kafka brokers, and
+ * removed again.
  */
 @Tag("thorough")
 class ControllerOnlyOverKafkaIT {

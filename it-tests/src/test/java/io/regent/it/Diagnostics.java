@@ -15,14 +15,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Saves the logs and thread dumps of a failed test's brokers, and summarizes them for a CI server that keeps only the test's message. */
+/**
+ * Saves the logs and thread dumps of a failed test's brokers, and summarizes them for a CI server that keeps only the
+ * test's message.
+ */
 record Diagnostics(LocalCluster cluster) {
     private static final Path JSTACK = Path.of(System.getProperty("java.home"), "bin", "jstack");
     private static final int SHOWN_WARNINGS = 3;
     private static final int SHOWN_DEADLOCK_LINES = 25;
     private static final int SHOWN_LINE_LENGTH = 300;
 
-    /** Returns the last warnings of each broker, and any deadlock. A failure to save is part of the text, so that it hides no other. */
+    /**
+     * Returns the last warnings of each broker, and any deadlock. A failure to save is part of the text, so that it
+     * hides no other.
+     */
     String saveTo(Path directory) {
         List<String> summary =
                 new ArrayList<>(List.of("The brokers' logs and thread dumps are in " + directory.toAbsolutePath()));

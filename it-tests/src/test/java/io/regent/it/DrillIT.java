@@ -28,8 +28,8 @@ class DrillIT {
     private static final int LONG_SESSION_MS = 40_000;
 
     /**
-     * The default rate resolves gaps of 20 ms, and keeps a core busy for that. Drills that last long and measure no gap take this one. Those that
-     * test the faults kill and power keep the default, so that many requests are under way.
+     * The default rate resolves gaps of 20 ms, and keeps a core busy for that. Drills that last long and measure no gap
+     * take this one. Those that test the faults kill and power keep the default, so that many requests are under way.
      */
     private static final String LOW_RATE = "--rate=96";
 
@@ -108,7 +108,10 @@ class DrillIT {
         assertThat(Double.parseDouble(longestGap.group(1))).isLessThan(LONG_SESSION_MS / 2.0);
     }
 
-    /** Faults share a drill if they need the same kind of cluster. How soon writes go on depends on the machine, so any time is expected. */
+    /**
+     * Faults share a drill if they need the same kind of cluster. How soon writes go on depends on the machine, so any
+     * time is expected.
+     */
     @Tag("thorough")
     @ParameterizedTest
     @ValueSource(

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One name stands for all servers of an ensemble. For comparison, {@code -Densemble.names=3} gives each server a name. */
+/**
+ * One name stands for all servers of an ensemble. For comparison, {@code -Densemble.names=3} gives each server a name.
+ */
 @Tag("thorough")
 class EnsembleNameIT {
 

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kills, pauses and outages under acks=all load: no acknowledged record is lost, and the cluster recovers by itself. */
+/**
+ * Kills, pauses and outages under acks=all load: no acknowledged record is lost, and the cluster recovers by itself.
+ */
 @Tag("thorough")
 class FailoverIT {
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sequences of failures in which an early verdict could cost acknowledged records, for three brokers of Regent or Apache Kafka.
- * Their times are part of the failures; no check depends on them.
+ * Sequences of failures in which an early verdict could cost acknowledged records, for three brokers of Regent or
+ * Apache Kafka. Their times are part of the failures; no check depends on them.
  *
  * <p>One thread. Each sequence leaves all brokers running, unless it says otherwise.
  *

@@ -71,7 +71,9 @@ class FeatureGateIT {
         assertThat(cluster.logOf(3)).contains("Feature incompatibilities seen", "group.version");
     }
 
-    /** With one in-sync replica the groups cannot be converted, so the disabling is under way when broker 1 is killed. */
+    /**
+     * With one in-sync replica the groups cannot be converted, so the disabling is under way when broker 1 is killed.
+     */
     private void disablingOutlivesTheControllerAndCoordinator() throws Exception {
         cluster.shutDown(2);
         cluster.awaitUnregistered(2);

@@ -14,8 +14,8 @@ import org.apache.kafka.common.requests.LeaderAndIsrRequest;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 
 /**
- * Sends a broker requests of a controller that does not exist, with the highest possible epoch. Any client that reaches the
- * broker's port could do so.
+ * Sends a broker requests of a controller that does not exist, with the highest possible epoch. Any client that reaches
+ * the broker's port could do so.
  *
  * <p>One thread. Each request goes over a connection of its own.
  */

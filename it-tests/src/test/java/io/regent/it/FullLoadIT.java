@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * With the default timeout for silence, no node of a healthy cluster counts as dead: not under all the load that the machine can
- * take, and not when it or a ZooKeeper server stands still as in a long garbage collection. {@code -Dload.minutes=N} says for how long.
+ * With the default timeout for silence, no node of a healthy cluster counts as dead: not under all the load that the
+ * machine can take, and not when it or a ZooKeeper server stands still as in a long garbage collection.
+ * {@code -Dload.minutes=N} says for how long.
  */
 @Tag("long")
 @Timeout(value = 2, unit = TimeUnit.HOURS)

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Generates the references of commands and of Regent's keys from the code, and fails if a page differs. With
- * {@code -Ddocs.update=true} it rewrites the pages. The introduction of each page, up to its marker, is written by hand.
+ * {@code -Ddocs.update=true} it rewrites the pages. The introduction of each page, up to its marker, is written by
+ * hand.
  */
 class GeneratedReferenceTest {
 

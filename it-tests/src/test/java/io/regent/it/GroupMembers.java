@@ -16,8 +16,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Two members of a group, with whichever kafka-clients is on the class path: one stays, the other comes and goes. It prints
- * {@code read VALUE} for each record, {@code assigned:} for each rebalance, and {@code FATAL} for an error that ends an application.
+ * Two members of a group, with whichever kafka-clients is on the class path: one stays, the other comes and goes. It
+ * prints {@code read VALUE} for each record, {@code assigned:} for each rebalance, and {@code FATAL} for an error that
+ * ends an application.
  *
  * <p>Arguments: brokers, topic, group, and the name of an assignor's class.
  */

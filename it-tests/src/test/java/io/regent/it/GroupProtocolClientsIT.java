@@ -31,8 +31,9 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Java consumers and Kafka Streams of the 4.x line, and a current librdkafka, in consumer and streams groups. The members of each test keep
- * running, so the last tests take all groups, with their histories, through compaction and through kills of their coordinator.
+ * Java consumers and Kafka Streams of the 4.x line, and a current librdkafka, in consumer and streams groups. The
+ * members of each test keep running, so the last tests take all groups, with their histories, through compaction and
+ * through kills of their coordinator.
  */
 @Tag("thorough")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

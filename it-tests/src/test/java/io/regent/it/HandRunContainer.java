@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** The image's scripts, run as processes with a directory that stands for {@code /}. One thread; {@link #close} kills the server. */
+/**
+ * The image's scripts, run as processes with a directory that stands for {@code /}. One thread; {@link #close} kills
+ * the server.
+ */
 final class HandRunContainer implements AutoCloseable {
 
     static final Path SCRIPTS = Home.directory().resolve("dist/container");

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Five brokers heal by themselves when a second fault strikes during a copy. A copy takes about ten seconds at the rate of healing. The
- * tests are ordered so that few brokers have to be started again.
+ * Five brokers heal by themselves when a second fault strikes during a copy. A copy takes about ten seconds at the rate
+ * of healing. The tests are ordered so that few brokers have to be started again.
  */
 @Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -177,7 +177,9 @@ class HealingIT {
         return cluster.local().files().logDir(NodeName.broker(broker), number);
     }
 
-    /** Puts a file in the place of the directory that holds the topic. The broker notices that at its next checkpoint. */
+    /**
+     * Puts a file in the place of the directory that holds the topic. The broker notices that at its next checkpoint.
+     */
     private void failDirectory(int broker, String topic) throws Exception {
         Path failed = logDir(broker, Files.exists(logDir(broker, 1).resolve(topic + "-0")) ? 1 : 2);
         Files.move(failed, failed.resolveSibling("gone"));

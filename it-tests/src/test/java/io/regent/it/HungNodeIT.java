@@ -12,7 +12,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A paused process under acks=all load: it counts as dead long before its session ends, and rejoins when it resumes. */
+/**
+ * A paused process under acks=all load: it counts as dead long before its session ends, and rejoins when it resumes.
+ */
 @Tag("thorough")
 class HungNodeIT {
 

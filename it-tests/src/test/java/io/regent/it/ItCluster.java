@@ -237,8 +237,8 @@ final class ItCluster implements AutoCloseable {
     }
 
     /**
-     * Retries until all preferred replicas lead. Each attempt uses a new client, as a client that still has the former controller
-     * in its metadata does not retry.
+     * Retries until all preferred replicas lead. Each attempt uses a new client, as a client that still has the former
+     * controller in its metadata does not retry.
      */
     void electPreferredLeaders(String topic) {
         await("each partition of " + topic + " led by its preferred replica").until(() -> {
@@ -311,8 +311,8 @@ final class ItCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until all partitions of a topic have a leader and an ISR of this size, in ZooKeeper and in the metadata of every
-     * running broker. An ISR that still has a dead broker does not count.
+     * Waits until all partitions of a topic have a leader and an ISR of this size, in ZooKeeper and in the metadata of
+     * every running broker. An ISR that still has a dead broker does not count.
      */
     void awaitIsr(String topic, int size) {
         awaitIsr(topic, size, TIMEOUT);
@@ -338,7 +338,8 @@ final class ItCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until the metadata of every running broker fulfils a condition. For an unknown topic the list of partitions is empty.
+     * Waits until the metadata of every running broker fulfils a condition. For an unknown topic the list of partitions
+     * is empty.
      */
     void awaitMetadata(String what, String topic, Predicate<List<PartitionMetadata>> expected) {
         await(what + ", in the metadata of each broker").until(() -> allBrokersAnswer(topic, expected));
@@ -413,8 +414,8 @@ final class ItCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until a broker's registration has ended. Kafka's brokers do not start while an earlier session with the same id
-     * lasts.
+     * Waits until a broker's registration has ended. Kafka's brokers do not start while an earlier session with the
+     * same id lasts.
      */
     void awaitUnregistered(int broker) {
         try (ZooKeeperView view = zooKeeper()) {
@@ -468,7 +469,10 @@ final class ItCluster implements AutoCloseable {
         cluster.start(NodeName.broker(broker));
     }
 
-    /** Starts brokers, again whenever one exits, and waits until they serve. Kafka's exit while their old session exists. */
+    /**
+     * Starts brokers, again whenever one exits, and waits until they serve. Kafka's exit while their old session
+     * exists.
+     */
     void startSupervised(Integer... brokers) {
         await("brokers " + List.of(brokers) + " serve")
                 .atMost(TIMEOUT.multipliedBy(5))

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
- * Apache Kafka's own migration of a cluster from ZooKeeper to KRaft (KIP-866), by the steps of docs/guide/kraft-migration.md and with one KRaft
- * controller.
+ * Apache Kafka's own migration of a cluster from ZooKeeper to KRaft (KIP-866), by the steps of
+ * docs/guide/kraft-migration.md and with one KRaft controller.
  *
  * <p>One thread. {@link #close} kills the controller.
  */
@@ -82,7 +82,10 @@ final class KRaftMigration implements AutoCloseable {
         change(broker, PropertiesChange.ofStep(3).undone());
     }
 
-    /** Changes the properties of a broker that does not run to those of a KRaft broker, which knows nothing of ZooKeeper. */
+    /**
+     * Changes the properties of a broker that does not run to those of a KRaft broker, which knows nothing of
+     * ZooKeeper.
+     */
     void enterKRaftMode(int broker) throws IOException {
         change(broker, PropertiesChange.ofStep(4));
     }

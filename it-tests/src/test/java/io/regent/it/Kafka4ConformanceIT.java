@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Users with different ACLs send the requests of consumer and streams groups to Apache Kafka 4.4 in KRaft mode and to Regent. The responses
- * differ only as {@code docs/reference/conformance-kafka4.md} says.
+ * Users with different ACLs send the requests of consumer and streams groups to Apache Kafka 4.4 in KRaft mode and to
+ * Regent. The responses differ only as {@code docs/reference/conformance-kafka4.md} says.
  */
 @Tag("thorough")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

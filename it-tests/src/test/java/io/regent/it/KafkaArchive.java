@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An archive of the classes that a broker of Apache Kafka 3.9 loads, with which its brokers and tools start in about half the time. The first
- * test that needs it records it, and parallel test JVMs share it. Any thread.
+ * An archive of the classes that a broker of Apache Kafka 3.9 loads, with which its brokers and tools start in about
+ * half the time. The first test that needs it records it, and parallel test JVMs share it. Any thread.
  */
 final class KafkaArchive {
 

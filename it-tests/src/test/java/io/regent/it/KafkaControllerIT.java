@@ -9,7 +9,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two Regent brokers with an Apache Kafka broker as the controller, as in a Kafka cluster to which Regent brokers are added. */
+/**
+ * Two Regent brokers with an Apache Kafka broker as the controller, as in a Kafka cluster to which Regent brokers are
+ * added.
+ */
 @Tag("thorough")
 class KafkaControllerIT {
 

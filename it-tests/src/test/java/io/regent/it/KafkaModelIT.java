@@ -40,8 +40,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Apache Kafka 3.9 does what the search's model of it predicts. After each step of the histories in {@code kafka-histories.txt}, the
- * registrations, the controller, the leader, the ISR and both logs have to be those of the model.
+ * Apache Kafka 3.9 does what the search's model of it predicts. After each step of the histories in
+ * {@code kafka-histories.txt}, the registrations, the controller, the leader, the ISR and both logs have to be those of
+ * the model.
  */
 @Tag("long")
 class KafkaModelIT {
@@ -135,7 +136,10 @@ class KafkaModelIT {
         }
     }
 
-    /** A refusal is retried, as the leader may not know its state yet. A record that was appended twice would show in the logs. */
+    /**
+     * A refusal is retried, as the leader may not know its state yet. A record that was appended twice would show in
+     * the logs.
+     */
     private void write(int leader, int acks) {
         SimpleRecord record = new SimpleRecord(Integer.toString(nextRecord++).getBytes(UTF_8));
         soon("an acknowledgement")
@@ -144,7 +148,9 @@ class KafkaModelIT {
                         Errors.NONE::equals);
     }
 
-    /** Removes the ephemeral znodes of a killed broker at once, which is all that others see of the end of its session. */
+    /**
+     * Removes the ephemeral znodes of a killed broker at once, which is all that others see of the end of its session.
+     */
     private void endSession(int broker) throws Exception {
         List<Op> removals = new ArrayList<>(List.of(Op.delete(BrokerZnode.path(broker), -1)));
         if (zooKeeper.controller().brokerId() == broker) {
@@ -160,7 +166,10 @@ class KafkaModelIT {
         }
     }
 
-    /** Waits until a running controller has handled the last step and has notified all brokers, even if the state stays the same. */
+    /**
+     * Waits until a running controller has handled the last step and has notified all brokers, even if the state stays
+     * the same.
+     */
     private void awaitReactions() {
         soon("the controller's reaction").until(() -> {
             ActiveController controller = zooKeeper.controller();

@@ -185,13 +185,18 @@ class KafkaToolsIT {
         awaitTool(expected, CONFIGS, joined(entity, "--describe"));
     }
 
-    /** Creates a topic of three replicas, and waits until each broker knows it, as a tool may connect to any of them. */
+    /**
+     * Creates a topic of three replicas, and waits until each broker knows it, as a tool may connect to any of them.
+     */
     private static void create(String topic, String... options) throws Exception {
         TOPICS.on(cluster, joined(List.of("--create", "--topic", topic), options));
         cluster.awaitIsr(topic, 3);
     }
 
-    /** Runs a tool until it prints the expected text: the broker that it connects to may receive a change a moment later. */
+    /**
+     * Runs a tool until it prints the expected text: the broker that it connects to may receive a change a moment
+     * later.
+     */
     private static void awaitTool(Consumer<String> expected, KafkaTool tool, String... arguments) {
         Awaitility.await(tool + " " + List.of(arguments))
                 .pollDelay(Duration.ZERO)

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three Apache Kafka brokers under a Regent controller recover by themselves from failures that hit all of them at once. */
+/**
+ * Three Apache Kafka brokers under a Regent controller recover by themselves from failures that hit all of them at
+ * once.
+ */
 @Tag("thorough")
 class KafkaUnderRegentIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A preferred Regent node with the role controller only joins two brokers of Apache Kafka as docs/guide/joining.md says, controls
- * them, and leaves. Each test is a row of that page's table of versions.
+ * A preferred Regent node with the role controller only joins two brokers of Apache Kafka as docs/guide/joining.md
+ * says, controls them, and leaves. Each test is a row of that page's table of versions.
  */
 @Tag("thorough")
 class KafkaVersionsIT {
@@ -246,7 +246,10 @@ class KafkaVersionsIT {
         }
     }
 
-    /** Stops Regent. Kafka's controller must then elect leaders, and delete and create topics, on what Regent has written. */
+    /**
+     * Stops Regent. Kafka's controller must then elect leaders, and delete and create topics, on what Regent has
+     * written.
+     */
     private void leave() throws Exception {
         Optional<String> regentsFeatures = features();
         regent.stop();

@@ -9,7 +9,8 @@ import org.apache.kerby.kerberos.kerb.server.KdcConfigKey;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 
 /**
- * A Kerberos key distribution center in the test's JVM, on the loopback address. It becomes the one of this JVM's clients.
+ * A Kerberos key distribution center in the test's JVM, on the loopback address. It becomes the one of this JVM's
+ * clients.
  *
  * <p>One thread.
  */

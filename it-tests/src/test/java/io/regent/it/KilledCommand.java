@@ -14,11 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Kills a JVM between two of its changes to files. A breakpoint makes the moment exact, so the product needs no hook for it. */
+/**
+ * Kills a JVM between two of its changes to files. A breakpoint makes the moment exact, so the product needs no hook
+ * for it.
+ */
 final class KilledCommand {
     private KilledCommand() {}
 
-    /** Runs a command until it is about to rename a file for the n-th time, and then sends SIGKILL. Fails if it ends earlier. */
+    /**
+     * Runs a command until it is about to rename a file for the n-th time, and then sends SIGKILL. Fails if it ends
+     * earlier.
+     */
     static void beforeRename(int n, List<String> command) throws Exception {
         ListeningConnector connector = Bootstrap.virtualMachineManager().listeningConnectors().stream()
                 .filter(each -> each.transport().name().equals("dt_socket"))

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A controller-only node shows the groups, topics and disks of Apache Kafka's brokers, as a standby and as the active controller. */
+/**
+ * A controller-only node shows the groups, topics and disks of Apache Kafka's brokers, as a standby and as the active
+ * controller.
+ */
 @Tag("thorough")
 class LagBesideKafkaIT {
     private static final String TOPIC = "orders";

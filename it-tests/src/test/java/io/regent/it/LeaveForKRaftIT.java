@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Regent's nodes are replaced by Apache Kafka 3.9, which then migrates to KRaft, step by step as docs/guide/kraft-migration.md says. */
+/**
+ * Regent's nodes are replaced by Apache Kafka 3.9, which then migrates to KRaft, step by step as
+ * docs/guide/kraft-migration.md says.
+ */
 @Tag("thorough")
 class LeaveForKRaftIT {
 

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica is moved between two log directories of its broker, by Apache Kafka's own tool and under acks=all traffic. */
+/**
+ * A replica is moved between two log directories of its broker, by Apache Kafka's own tool and under acks=all traffic.
+ */
 @Tag("thorough")
 class LogDirMoveIT {
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A single broker switches between Apache Kafka and Regent several times, with the same id and log directory. Each finds all data
- * of the other.
+ * A single broker switches between Apache Kafka and Regent several times, with the same id and log directory. Each
+ * finds all data of the other.
  */
 @Tag("thorough")
 class LogDirectoryIT {

@@ -15,10 +15,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Writes a record and reads it in a group, with the Java clients on its class path, for several client files at once. With SASL it
- * keeps writing until it has re-authenticated.
+ * Writes a record and reads it in a group, with the Java clients on its class path, for several client files at once.
+ * With SASL it keeps writing until it has re-authenticated.
  *
- * <p>A program of its own: {@code LoginProbe TOPIC FILE...}. Prints a line for each file, with its name and the outcome.
+ * <p>A program of its own: {@code LoginProbe TOPIC FILE...}. Prints a line for each file, with its name and the
+ * outcome.
  */
 public final class LoginProbe {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -20,9 +20,10 @@ import org.awaitility.core.ConditionFactory;
 /**
  * A process with a current client library, in which a test starts and stops the members of groups.
  *
- * <p>The program reads the lines {@code start GROUP MEMBER TOPIC KEY=VALUE...} and {@code stop GROUP MEMBER}. It prints {@code EVENT GROUP MEMBER
- * SUBJECT} for each partition or task that is {@code assigned} or {@code revoked}, for each value whose offset it has {@code committed}, and
- * when a member has {@code stopped}. It prints {@code FATAL} for an error that ends an application. One thread.
+ * <p>The program reads the lines {@code start GROUP MEMBER TOPIC KEY=VALUE...} and {@code stop GROUP MEMBER}. It prints
+ * {@code EVENT GROUP MEMBER SUBJECT} for each partition or task that is {@code assigned} or {@code revoked}, for each
+ * value whose offset it has {@code committed}, and when a member has {@code stopped}. It prints {@code FATAL} for an
+ * error that ends an application. One thread.
  */
 final class MemberHost implements AutoCloseable {
     /** The conda environment that {@code .ci/run} creates. Debian's librdkafka is too old for the consumer protocol. */
@@ -44,7 +45,10 @@ final class MemberHost implements AutoCloseable {
                 .start(() -> process.inputReader(UTF_8).lines().forEach(this::parse));
     }
 
-    /** Its members with a {@code transactional.id} or with the streams protocol write to the topic that is named like their group. */
+    /**
+     * Its members with a {@code transactional.id} or with the streams protocol write to the topic that is named like
+     * their group.
+     */
     static MemberHost ofJava(String bootstrap) throws IOException {
         return new MemberHost(PeerProcess.builder("clients-4", "peers/clients-4/Kafka4Members.java", bootstrap));
     }

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code regent migrate} with 200,000 partitions. The test writes the znodes and the log directory of one broker, and runs no broker. */
+/**
+ * {@code regent migrate} with 200,000 partitions. The test writes the znodes and the log directory of one broker, and
+ * runs no broker.
+ */
 @Tag("long")
 class MigrateAtScaleIT {
     private static final int PARTITIONS = 200_000;

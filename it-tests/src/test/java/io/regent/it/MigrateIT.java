@@ -35,7 +35,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three secured brokers with racks and two log directories each move to Kafka 4 with one stop, while their clients keep running. */
+/**
+ * Three secured brokers with racks and two log directories each move to Kafka 4 with one stop, while their clients keep
+ * running.
+ */
 class MigrateIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     private static final String COMPACTED = "compacted";
@@ -207,7 +210,10 @@ class MigrateIT {
         clients.awaitProgress();
     }
 
-    /** Each record starts a segment, by its timestamp. Every replica must be compacted, since any of them may lead later. */
+    /**
+     * Each record starts a segment, by its timestamp. Every replica must be compacted, since any of them may lead
+     * later.
+     */
     private void compact(long firstTimestampMs) throws Exception {
         cluster.create(new NewTopic(COMPACTED, 1, (short) 3)
                 .configs(Map.of("cleanup.policy", "compact", "segment.ms", "60000", "min.cleanable.dirty.ratio", "0")));

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Brokers that are no super users, and deny some of the controller's queries. Nodes, clients and commands all are anonymous. */
+/**
+ * Brokers that are no super users, and deny some of the controller's queries. Nodes, clients and commands all are
+ * anonymous.
+ */
 @Tag("thorough")
 class MissingRightsIT {
 

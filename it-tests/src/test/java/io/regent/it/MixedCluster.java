@@ -119,9 +119,9 @@ final class MixedCluster implements AutoCloseable {
     }
 
     /**
-     * Lines of a broker's log that report an error, except for two that belong to what the tests do: a Kafka leader reports a
-     * batch that arrived out of order after a change of leaders (the producer sends it again), and a Kafka controller reports
-     * that it cannot reach a broker that the test has stopped.
+     * Lines of a broker's log that report an error, except for two that belong to what the tests do: a Kafka leader
+     * reports a batch that arrived out of order after a change of leaders (the producer sends it again), and a Kafka
+     * controller reports that it cannot reach a broker that the test has stopped.
      */
     List<String> errorsOf(int broker) throws IOException {
         return cluster.logOf(broker)

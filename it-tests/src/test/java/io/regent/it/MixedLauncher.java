@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Starts each broker of a cluster as Regent or Apache Kafka, as selected by the test. The selection may change between two
- * starts.
+ * Starts each broker of a cluster as Regent or Apache Kafka, as selected by the test. The selection may change between
+ * two starts.
  *
  * <p>One thread. By default brokers and ZooKeeper are Regent's.
  */

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A server of ZooKeeper 3.5 processes an attempt to connect that the client gave up, and so claims its session. The server that the
- * client uses then refuses each multi, but keeps the connection.
+ * A server of ZooKeeper 3.5 processes an attempt to connect that the client gave up, and so claims its session. The
+ * server that the client uses then refuses each multi, but keeps the connection.
  */
 @Tag("thorough")
 class MovedSessionIT {

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Starts the nodes of all tests as {@code bin/regent} does, from an archive of their classes: most of the tests' time is the start
- * of nodes.
+ * Starts the nodes of all tests as {@code bin/regent} does, from an archive of their classes: most of the tests' time
+ * is the start of nodes.
  *
- * <p>Any thread. The archive is recorded for the first test that needs a node, and again when a jar has changed. Parallel test JVMs
- * share it.
+ * <p>Any thread. The archive is recorded for the first test that needs a node, and again when a jar has changed.
+ * Parallel test JVMs share it.
  */
 final class NodeArguments {
 

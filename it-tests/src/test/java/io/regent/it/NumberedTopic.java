@@ -96,7 +96,10 @@ final class NumberedTopic {
         return new SimpleRecord(Integer.toString(next++).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The first batch of an idempotent producer. Its records must not be lost, so the test sends it until it is acknowledged. */
+    /**
+     * The first batch of an idempotent producer. Its records must not be lost, so the test sends it until it is
+     * acknowledged.
+     */
     MemoryRecords idempotentBatch(int records) {
         IntStream.range(next, next + records).forEach(acknowledged::add);
         return firstBatchOf(Stream.generate(this::nextRecord).limit(records).toArray(SimpleRecord[]::new));
@@ -165,7 +168,10 @@ final class NumberedTopic {
                 state -> state.isr().size() == size);
     }
 
-    /** Waits until all replicas are in sync and have taken one more write, by when they have truncated; then reads the log. */
+    /**
+     * Waits until all replicas are in sync and have taken one more write, by when they have truncated; then reads the
+     * log.
+     */
     void assertHealsWithoutLoss() throws Exception {
         cluster.awaitIsr(name, replicas.size());
         write(1);

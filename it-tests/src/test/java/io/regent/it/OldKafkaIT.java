@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Brokers of Apache Kafka 3.0 beside a Regent broker that is their controller. It is the oldest line that Regent's brokers
- * replicate with.
+ * Brokers of Apache Kafka 3.0 beside a Regent broker that is their controller. It is the oldest line that Regent's
+ * brokers replicate with.
  */
 @Tag("long")
 class OldKafkaIT {

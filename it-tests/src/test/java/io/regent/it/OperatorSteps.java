@@ -27,8 +27,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 
 /**
- * An operator's typical changes to a cluster of two or three brokers, whichever software the controller is. Each step waits until
- * its effect is visible at all brokers concerned.
+ * An operator's typical changes to a cluster of two or three brokers, whichever software the controller is. Each step
+ * waits until its effect is visible at all brokers concerned.
  *
  * <p>One thread.
  */

@@ -43,7 +43,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plans and maintenance, by the real commands, on four Apache Kafka brokers under two Regent nodes that are controllers only. */
+/**
+ * Plans and maintenance, by the real commands, on four Apache Kafka brokers under two Regent nodes that are controllers
+ * only.
+ */
 @Tag("thorough")
 class PlansOverKafkaIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3, 4);

@@ -13,8 +13,8 @@ import java.util.Properties;
 import java.util.regex.Pattern;
 
 /**
- * A change of a properties file that a step of docs/guide/kraft-migration.md tells the reader to make. So the test makes the change that is
- * documented.
+ * A change of a properties file that a step of docs/guide/kraft-migration.md tells the reader to make. So the test
+ * makes the change that is documented.
  *
  * @param added lines of the page with {@code +} or no sign before the key
  * @param removed lines of the page with {@code -} before the key

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** The processes, proxies and disks of {@link RandomizedIT}. Brokers reach each other through proxies; clients connect directly. */
+/**
+ * The processes, proxies and disks of {@link RandomizedIT}. Brokers reach each other through proxies; clients connect
+ * directly.
+ */
 final class RandomizedCluster implements Cluster, AutoCloseable {
     private final Setup setup;
     private final Path directory;

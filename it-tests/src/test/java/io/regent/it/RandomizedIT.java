@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Real brokers under settings, clients and faults that are drawn from a seed. {@code bin/randomized} runs it for longer, and with
- * other seeds. The package {@link io.regent.it.random} describes the model.
+ * Real brokers under settings, clients and faults that are drawn from a seed. {@code bin/randomized} runs it for
+ * longer, and with other seeds. The package {@link io.regent.it.random} describes the model.
  */
 @Tag("thorough")
 class RandomizedIT {

@@ -149,9 +149,9 @@ class ReassignIT {
     }
 
     /**
-     * Creates a topic whose reassignment from brokers 1 and 2 to 3 and 4 takes minutes. It is throttled before the reassignment
-     * starts, as a tool's throttle reaches the brokers only after the start. A throttled replica gets one record in each quota
-     * window.
+     * Creates a topic whose reassignment from brokers 1 and 2 to 3 and 4 takes minutes. It is throttled before the
+     * reassignment starts, as a tool's throttle reaches the brokers only after the start. A throttled replica gets one
+     * record in each quota window.
      */
     private static void createSlow(String topic) throws Exception {
         List<AlterConfigOp> crawl = Stream.of(

@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A TCP proxy that can reject connections like a firewall: it closes the existing ones and refuses new ones, while the server
- * behind it runs. It can also stall, like a network that drops packets: connections stay open, and nothing passes. Or it
- * can be slow.
+ * A TCP proxy that can reject connections like a firewall: it closes the existing ones and refuses new ones, while the
+ * server behind it runs. It can also stall, like a network that drops packets: connections stay open, and nothing
+ * passes. Or it can be slow.
  *
  * <p>Any thread. Its own threads end with {@link #close}.
  */

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 /** A batch of an earlier leader epoch that is committed by its retry outlives a log that ends in a later epoch. */
 @Tag("thorough")
 class RetriedBatchIT {
-    /** The pauses only stretch moments, so they must not be noticed. No leader comes from the timeout, so the logs are compared. */
+    /**
+     * The pauses only stretch moments, so they must not be noticed. No leader comes from the timeout, so the logs are
+     * compared.
+     */
     private static final Map<String, String> SETTINGS = Map.of(
             "regent.failure.silence.timeout.ms", "0",
             "zookeeper.session.timeout.ms", "12000",

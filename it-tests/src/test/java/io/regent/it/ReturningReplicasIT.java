@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** When Regent's brokers return, a partition waits where Apache Kafka keeps its records by waiting, and serves where Kafka serves. */
+/**
+ * When Regent's brokers return, a partition waits where Apache Kafka keeps its records by waiting, and serves where
+ * Kafka serves.
+ */
 @Tag("thorough")
 class ReturningReplicasIT {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(2);

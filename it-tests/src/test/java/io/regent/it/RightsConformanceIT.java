@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Users with different ACLs send the conformance scripts to Apache Kafka 3.9.2 and to Regent, both with AclAuthorizer. The responses differ
- * only as {@code docs/reference/conformance.md} and {@code docs/reference/request-rights.md} say.
+ * Users with different ACLs send the conformance scripts to Apache Kafka 3.9.2 and to Regent, both with AclAuthorizer.
+ * The responses differ only as {@code docs/reference/conformance.md} and {@code docs/reference/request-rights.md} say.
  */
 @Tag("thorough")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

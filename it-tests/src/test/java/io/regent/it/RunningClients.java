@@ -21,8 +21,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 
 /**
- * Clients that keep running while all brokers are stopped: a producer under load, two producers with an open transaction each, and the members
- * of groups. One thread.
+ * Clients that keep running while all brokers are stopped: a producer under load, two producers with an open
+ * transaction each, and the members of groups. One thread.
  */
 final class RunningClients implements AutoCloseable {
     static final String LOADED = "written-all-the-time";

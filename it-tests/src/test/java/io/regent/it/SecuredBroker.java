@@ -22,8 +22,8 @@ import org.jose4j.jwt.JwtClaims;
 import org.jose4j.lang.JoseException;
 
 /**
- * One broker with an authorizer and a listener for each way to log in. The user {@value #USER} can log in by all of them, once a
- * test has stored her SCRAM credentials.
+ * One broker with an authorizer and a listener for each way to log in. The user {@value #USER} can log in by all of
+ * them, once a test has stored her SCRAM credentials.
  *
  * <p>One thread. {@link #close} stops it.
  */

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients of several vendors log in to a broker by each mechanism that they have, and Kafka's tools administer it. Only the user
- * {@value SecuredBroker#USER} has ACLs, so a client that can write has been given that principal.
+ * Clients of several vendors log in to a broker by each mechanism that they have, and Kafka's tools administer it. Only
+ * the user {@value SecuredBroker#USER} has ACLs, so a client that can write has been given that principal.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("thorough")

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Regent controls a secured cluster of Apache Kafka, and then replaces one of its brokers, with Kafka's own files. The cluster has no
- * PLAINTEXT listener, an authorizer, and ACLs on its znodes.
+ * Regent controls a secured cluster of Apache Kafka, and then replaces one of its brokers, with Kafka's own files. The
+ * cluster has no PLAINTEXT listener, an authorizer, and ACLs on its znodes.
  */
 class SecuredKafkaIT {
     private static final String PEER = "kafka-3.9";

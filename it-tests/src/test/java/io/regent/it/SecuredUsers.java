@@ -49,8 +49,8 @@ import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.awaitility.Awaitility;
 
 /**
- * Users of a secured cluster, each with a SCRAM password, a delegation token and ACLs. A test chooses the broker that stores them, and
- * checks that the others honour them.
+ * Users of a secured cluster, each with a SCRAM password, a delegation token and ACLs. A test chooses the broker that
+ * stores them, and checks that the others honour them.
  *
  * <p>One thread.
  */
@@ -197,8 +197,8 @@ final class SecuredUsers {
     }
 
     /**
-     * Gives the users' listener of a broker a key store with a new password, which that broker stores encrypted. Returns the
-     * new certificate once the broker serves it.
+     * Gives the users' listener of a broker a key store with a new password, which that broker stores encrypted.
+     * Returns the new certificate once the broker serves it.
      */
     Certificate changeKeyStore(int broker, Certificates certificates, Path file) throws Exception {
         Identity identity = certificates.authority().issue("CN=" + ClusterSecurity.PRINCIPAL);

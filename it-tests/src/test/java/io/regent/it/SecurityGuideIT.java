@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sets up a new cluster with the files and commands of the security guide. Only hosts, ports, directories and the owner of files are
- * replaced. The test supplies the certificates, and the passwords that commands ask for.
+ * Sets up a new cluster with the files and commands of the security guide. Only hosts, ports, directories and the owner
+ * of files are replaced. The test supplies the certificates, and the passwords that commands ask for.
  */
 @Tag("thorough")
 class SecurityGuideIT {

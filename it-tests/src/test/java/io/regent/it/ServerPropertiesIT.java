@@ -45,8 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Regent and Apache Kafka's own {@code KafkaConfig} read the same files. What Kafka takes gives the same values. What Kafka refuses is
- * refused with the name of its key, or warned of where Regent has always started with it.
+ * Regent and Apache Kafka's own {@code KafkaConfig} read the same files. What Kafka takes gives the same values. What
+ * Kafka refuses is refused with the name of its key, or warned of where Regent has always started with it.
  */
 @Tag("thorough")
 class ServerPropertiesIT {

@@ -18,9 +18,15 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Utils;
 
-/** Connections to a broker on this machine that send one request again and again, and never read. Closed ones are opened again. */
+/**
+ * Connections to a broker on this machine that send one request again and again, and never read. Closed ones are opened
+ * again.
+ */
 final class SlowClients implements AutoCloseable {
-    /** Each connection writes once in this time. More would measure how this process competes with the broker for processors. */
+    /**
+     * Each connection writes once in this time. More would measure how this process competes with the broker for
+     * processors.
+     */
     private static final Duration ROUND = Duration.ofMillis(500);
 
     private final InetSocketAddress broker;

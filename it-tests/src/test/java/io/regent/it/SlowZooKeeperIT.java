@@ -16,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The controller is killed while each disk sync of ZooKeeper's three servers takes two seconds, under acks=all load. */
+/**
+ * The controller is killed while each disk sync of ZooKeeper's three servers takes two seconds, under acks=all load.
+ */
 @Tag("thorough")
 class SlowZooKeeperIT {
 

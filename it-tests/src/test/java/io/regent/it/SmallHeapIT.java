@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The process of a broker whose heap is small: it serves the largest requests, and exits when the heap is really full. */
+/**
+ * The process of a broker whose heap is small: it serves the largest requests, and exits when the heap is really full.
+ */
 @Tag("thorough")
 class SmallHeapIT {
     private static final int PARTITIONS = 201;

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Disks that stall or are slow, under Java producers with default timeouts. Each broker leads one partition of a test's topic, and
- * follows the others. The tests that move no leader come first.
+ * Disks that stall or are slow, under Java producers with default timeouts. Each broker leads one partition of a test's
+ * topic, and follows the others. The tests that move no leader come first.
  */
 @Tag("thorough")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -293,7 +293,9 @@ class StalledDiskIT {
         return cluster.local().files().logDir(NodeName.broker(broker), 1);
     }
 
-    /** On a slow machine the command may time out before it has all reports. It must not call a stall healthy even then. */
+    /**
+     * On a slow machine the command may time out before it has all reports. It must not call a stall healthy even then.
+     */
     private static void awaitStallsInHealth(int asked, List<Integer> stalled) {
         List<String> clauses = stalled.stream()
                 .map(broker -> "the disk of broker " + broker + " has stalled")

@@ -15,8 +15,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A cluster that was stopped while an election waited because of a claim. Broker 2 is the last member of the ISR and
- * is stored as doubtful, and broker 3 lacks a record. Broker 1 is the controller.
+ * A cluster that was stopped while an election waited because of a claim. Broker 2 is the last member of the ISR and is
+ * stored as doubtful, and broker 3 lacks a record. Broker 1 is the controller.
  */
 record StoredClaims(StoredNodes nodes) {
     private static final TopicPartition CLAIMED = new TopicPartition("claimed", 0);

@@ -33,8 +33,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 
 /**
- * The data that a broker of commit 1b3762d has stored, and a check that a broker has all of it. It uses only Kafka's clients, so
- * that {@code main} can write the data to a broker of that commit.
+ * The data that a broker of commit 1b3762d has stored, and a check that a broker has all of it. It uses only Kafka's
+ * clients, so that {@code main} can write the data to a broker of that commit.
  */
 final class StoredData {
     /** Two partitions with several segments, written by two idempotent producers in two leader epochs. */
@@ -53,8 +53,8 @@ final class StoredData {
     private static final int KEYS = 4;
 
     /**
-     * In the year 2100: a broker drops a producer's state a day after its last record, and these records are read years after
-     * they were written.
+     * In the year 2100: a broker drops a producer's state a day after its last record, and these records are read years
+     * after they were written.
      */
     private static final long TIMESTAMP_MS = 4_102_444_800_000L;
 

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Brokers can use the data that the released commits stored. The README beside each set of data describes how it was written. */
+/**
+ * Brokers can use the data that the released commits stored. The README beside each set of data describes how it was
+ * written.
+ */
 class StoredDataIT {
 
     @TempDir

@@ -26,7 +26,10 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 
-/** A SCRAM user with ACLs and a delegation token, a password that is stored encrypted, and a check that broker 1 honours them. */
+/**
+ * A SCRAM user with ACLs and a delegation token, a password that is stored encrypted, and a check that broker 1 honours
+ * them.
+ */
 record StoredLogins(StoredNodes nodes) {
     private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required ";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";

@@ -28,8 +28,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * ZooKeeper and brokers in this JVM, whose data is in one directory. The class uses only promised classes of Regent, so it runs both with the
- * released commit that writes the data and with today's code. One thread.
+ * ZooKeeper and brokers in this JVM, whose data is in one directory. The class uses only promised classes of Regent, so
+ * it runs both with the released commit that writes the data and with today's code. One thread.
  */
 final class StoredNodes implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(2);

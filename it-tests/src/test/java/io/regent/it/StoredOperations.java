@@ -26,8 +26,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Three brokers that were stopped in the middle of their work, and a check that they continue it. A plan moves a topic from the drained broker
- * 2 to broker 1, and broker 3 is in maintenance. Broker 2 is the last member of an ISR and has lost that log, which only its claim shows.
+ * Three brokers that were stopped in the middle of their work, and a check that they continue it. A plan moves a topic
+ * from the drained broker 2 to broker 1, and broker 3 is in maintenance. Broker 2 is the last member of an ISR and has
+ * lost that log, which only its claim shows.
  */
 record StoredOperations(StoredNodes nodes) {
     private static final String MOVED = "moved";
@@ -58,7 +59,10 @@ record StoredOperations(StoredNodes nodes) {
         nodes.start(id, settings);
     }
 
-    /** With this short window, the stored throttle lets a fetch pass every two seconds, and one fetch copies a whole partition. */
+    /**
+     * With this short window, the stored throttle lets a fetch pass every two seconds, and one fetch copies a whole
+     * partition.
+     */
     void start(int id) {
         start(id, Map.of("replication.quota.window.num", "2"));
     }
@@ -186,7 +190,9 @@ record StoredOperations(StoredNodes nodes) {
         return regent("replicas", "status").get("plan");
     }
 
-    /** The command must print its document. It may exit with 1, since the claimed partition stays on the drained broker. */
+    /**
+     * The command must print its document. It may exit with 1, since the claimed partition stays on the drained broker.
+     */
     private JsonNode regent(String... words) throws IOException {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

@@ -23,7 +23,10 @@ import org.apache.kafka.common.requests.EndTxnRequest;
 import org.apache.kafka.common.requests.EndTxnResponse;
 import org.apache.kafka.common.utils.Utils;
 
-/** A committed, an aborted and an open transaction, each with a record and a group's offset, and a check that broker 1 has them. */
+/**
+ * A committed, an aborted and an open transaction, each with a record and a group's offset, and a check that broker 1
+ * has them.
+ */
 record StoredTransactions(StoredNodes nodes) {
     private static final TopicPartition LEDGER = new TopicPartition("ledger", 0);
     private static final String ID = "transfer";

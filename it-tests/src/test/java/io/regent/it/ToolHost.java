@@ -12,8 +12,8 @@ import org.apache.kafka.common.utils.Exit;
 /**
  * Runs Kafka's command-line tools one after the other in one process, as starting a JVM for each takes seconds.
  *
- * <p>A program of its own, on the class path of the tools. Each line of its input is a main class with arguments, separated by
- * {@link #SEPARATOR}. It prints the tool's output, and then a line of {@link #END} and the exit code.
+ * <p>A program of its own, on the class path of the tools. Each line of its input is a main class with arguments,
+ * separated by {@link #SEPARATOR}. It prints the tool's output, and then a line of {@link #END} and the exit code.
  */
 public final class ToolHost {
 

@@ -31,14 +31,15 @@ final class ToolScript {
     private final String orderAfterCancel;
 
     /**
-     * A run of a tool. It is repeated until the output has the awaited text, which must not occur before the broker has received
-     * the effects of all earlier steps.
+     * A run of a tool. It is repeated until the output has the awaited text, which must not occur before the broker has
+     * received the effects of all earlier steps.
      */
     private record Step(String awaited, KafkaTool tool, String arguments) {}
 
     /**
      * @param directory for reassignment plans
-     * @param orderAfterCancel the replicas that this cluster gives 3,2 when its move to 2,1 is cancelled. The output omits them
+     * @param orderAfterCancel the replicas that this cluster gives 3,2 when its move to 2,1 is cancelled. The output
+     *     omits them
      */
     ToolScript(ItCluster cluster, Path directory, String orderAfterCancel) {
         this.orderAfterCancel = orderAfterCancel;
@@ -95,8 +96,8 @@ final class ToolScript {
     }
 
     /**
-     * Creates a topic with 16 MB of records and a replication throttle of 1 byte a second. Replicas out of sync then get one
-     * fetch of a megabyte in each quota window, so that a reassignment lasts longer than all steps.
+     * Creates a topic with 16 MB of records and a replication throttle of 1 byte a second. Replicas out of sync then
+     * get one fetch of a megabyte in each quota window, so that a reassignment lasts longer than all steps.
      */
     private void createSlowTopic() throws Exception {
         NewTopic slow = ItCluster.placed("slow", List.of(List.of(3, 2)))

@@ -105,8 +105,8 @@ final class TransactionalLoad implements AutoCloseable {
     }
 
     /**
-     * Ends all producers, and checks what a reader of committed records gets: all of a committed transaction, nothing of
-     * an aborted one, and all or nothing where the producer was not told.
+     * Ends all producers, and checks what a reader of committed records gets: all of a committed transaction, nothing
+     * of an aborted one, and all or nothing where the producer was not told.
      */
     void stopAndVerify() throws InterruptedException {
         stopped = true;

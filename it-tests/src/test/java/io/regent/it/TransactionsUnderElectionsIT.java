@@ -161,7 +161,9 @@ class TransactionsUnderElectionsIT {
         }
     }
 
-    /** Shuffles the replicas of the topics' partitions, and elects the first of each. Returns how many leaders moved. */
+    /**
+     * Shuffles the replicas of the topics' partitions, and elects the first of each. Returns how many leaders moved.
+     */
     private int elect(Admin admin, List<String> topics) throws Exception {
         Map<TopicPartition, Optional<NewPartitionReassignment>> orders = new HashMap<>();
         for (String topic : topics) {

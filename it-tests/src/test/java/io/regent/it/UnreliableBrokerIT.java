@@ -150,8 +150,8 @@ class UnreliableBrokerIT {
     }
 
     /**
-     * Returns a time just before the broker resumed. A node counts only the verdicts that it has seen, so it is not enough
-     * that ZooKeeper shows one.
+     * Returns a time just before the broker resumed. A node counts only the verdicts that it has seen, so it is not
+     * enough that ZooKeeper shows one.
      */
     private static long hang(int broker, int controller, String topic) {
         cluster.signal(broker, Signal.STOP);

@@ -21,8 +21,8 @@ import org.apache.kafka.common.Uuid;
 import org.awaitility.Awaitility;
 
 /**
- * A cluster with an authorizer, to which several users send conformance scripts. Broker 1 is the controller. The brokers use PLAINTEXT among
- * themselves, and the users have a listener of their own.
+ * A cluster with an authorizer, to which several users send conformance scripts. Broker 1 is the controller. The
+ * brokers use PLAINTEXT among themselves, and the users have a listener of their own.
  */
 final class UsersCluster implements AutoCloseable {
     private static final List<String> USERS = List.of("nobody", "viewer", "team", "tenant", "root");

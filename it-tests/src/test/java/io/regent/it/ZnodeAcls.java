@@ -20,8 +20,8 @@ import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /**
- * Checks the ACLs of all znodes of a cluster with {@code zookeeper.set.acl=true}. The znodes that Apache Kafka has made pass the same
- * check, which shows that its rules are Kafka's.
+ * Checks the ACLs of all znodes of a cluster with {@code zookeeper.set.acl=true}. The znodes that Apache Kafka has made
+ * pass the same check, which shows that its rules are Kafka's.
  */
 final class ZnodeAcls {
     private static final String SUPER_USER = "super:secret-of-the-super-user";

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Failures of servers in an ensemble of three, under acks=all load: they cost no registration, no term and no record. */
+/**
+ * Failures of servers in an ensemble of three, under acks=all load: they cost no registration, no term and no record.
+ */
 @Tag("thorough")
 class ZooKeeperEnsembleIT {
 

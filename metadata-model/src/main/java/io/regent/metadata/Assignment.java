@@ -69,8 +69,9 @@ public record Assignment(Replicas replicas, Replicas adding, Replicas removing, 
     }
 
     /**
-     * The assignment during a reassignment to this target, which replaces any running one: the target, then the original
-     * replicas that are not in it. If the target has the original replicas in any order, nothing is added or removed.
+     * The assignment during a reassignment to this target, which replaces any running one: the target, then the
+     * original replicas that are not in it. If the target has the original replicas in any order, nothing is added or
+     * removed.
      */
     public Assignment reassignTo(Replicas target) {
         Replicas origin = origin();

@@ -78,16 +78,17 @@ public record BrokerRegistration(
     }
 
     /**
-     * Whether its inter-broker protocol is below 2.7, which introduced format 5. As a leader it then writes its ISRs to ZooKeeper
-     * itself.
+     * Whether its inter-broker protocol is below 2.7, which introduced format 5. As a leader it then writes its ISRs to
+     * ZooKeeper itself.
      */
     public boolean hasProtocolBefore27() {
         return version < 5;
     }
 
     /**
-     * This controller-only node as it is shown among these brokers. Kafka places no replicas if some live nodes have a rack and others
-     * have none. So it has a rack only if they have racks: its own, or else their largest, where it attracts the fewest replicas.
+     * This controller-only node as it is shown among these brokers. Kafka places no replicas if some live nodes have a
+     * rack and others have none. So it has a rack only if they have racks: its own, or else their largest, where it
+     * attracts the fewest replicas.
      */
     public BrokerRegistration shownAmong(Collection<BrokerRegistration> brokers) {
         Map<String, Integer> sizes = new TreeMap<>();

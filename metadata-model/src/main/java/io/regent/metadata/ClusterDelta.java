@@ -7,10 +7,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What one step of the controller changed: two images, and the brokers and partitions in which they may differ. Immutable.
+ * What one step of the controller changed: two images, and the brokers and partitions in which they may differ.
+ * Immutable.
  *
- * <p>Writes to ZooKeeper and requests to brokers are derived from it, so their cost depends on the size of the change and not
- * of the cluster.
+ * <p>Writes to ZooKeeper and requests to brokers are derived from it, so their cost depends on the size of the change
+ * and not of the cluster.
  */
 public final class ClusterDelta {
 

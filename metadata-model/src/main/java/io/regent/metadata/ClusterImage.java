@@ -21,8 +21,9 @@ import org.pcollections.PSet;
 /**
  * The whole cluster at one moment, as its controller knows it. Immutable; successive images share unchanged parts.
  *
- * <p>Most of it is stored in ZooKeeper. The rest is determined again in each term: {@link #suspected}, {@link #rollCall}, {@link
- * #shuttingDown}, {@link #offlineReplicas}, {@link #comparisons} and the progress of {@link #deletions}.
+ * <p>Most of it is stored in ZooKeeper. The rest is determined again in each term: {@link #suspected},
+ * {@link #rollCall}, {@link #shuttingDown}, {@link #offlineReplicas}, {@link #comparisons} and the progress of
+ * {@link #deletions}.
  */
 public final class ClusterImage {
 
@@ -149,8 +150,8 @@ public final class ClusterImage {
     }
 
     /**
-     * The brokers that metadata lists, by id: the live ones, and the suspected ones that still lead a partition. Clients may reach a
-     * broker that the other nodes cannot.
+     * The brokers that metadata lists, by id: the live ones, and the suspected ones that still lead a partition.
+     * Clients may reach a broker that the other nodes cannot.
      */
     public SortedMap<Integer, BrokerRegistration> brokersInMetadata() {
         SortedMap<Integer, BrokerRegistration> listed = suspected.isEmpty() ? live.byId() : listedBrokers;
@@ -307,8 +308,8 @@ public final class ClusterImage {
     }
 
     /**
-     * The target replicas in {@code /admin/reassign_partitions} that are not reached yet, by partition. Empty if the znode
-     * does not exist or is unreadable.
+     * The target replicas in {@code /admin/reassign_partitions} that are not reached yet, by partition. Empty if the
+     * znode does not exist or is unreadable.
      */
     public Optional<SortedMap<PartitionId, Replicas>> requestedReassignments() {
         return ledger.reassignments().targets();
@@ -319,7 +320,9 @@ public final class ClusterImage {
         return ledger.reassignments();
     }
 
-    /** The active controller's configuration in {@code /config/brokers}: its own entries override those for all brokers. */
+    /**
+     * The active controller's configuration in {@code /config/brokers}: its own entries override those for all brokers.
+     */
     public Map<String, String> brokerConfig() {
         return ledger.brokerConfig();
     }
@@ -355,7 +358,10 @@ public final class ClusterImage {
         return operations().marks();
     }
 
-    /** Whether the known brokers and the former replica orders are written to ZooKeeper. Otherwise they end with the term. */
+    /**
+     * Whether the known brokers and the former replica orders are written to ZooKeeper. Otherwise they end with the
+     * term.
+     */
     public boolean storesHistory() {
         return knowledge.isStored();
     }

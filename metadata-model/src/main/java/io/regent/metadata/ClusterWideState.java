@@ -9,8 +9,8 @@ import org.pcollections.PMap;
  *
  * @param deletions the progress of each topic's deletion, by topic
  * @param reassignments the content of {@code /admin/reassign_partitions}
- * @param brokerConfig the active controller's configuration in {@code /config/brokers}: its own entries override those for
- *     all
+ * @param brokerConfig the active controller's configuration in {@code /config/brokers}: its own entries override those
+ *     for all
  * @param producerIds the last allocated block of producer ids, from {@code /latest_producer_id_block}
  * @param producerIdFloor the lowest producer id that may be allocated, whatever the znode contains
  * @param features the content of {@code /feature}

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * @param format the version of the znode's format, {@link #FIRST_FORMAT} or {@link #CURRENT_FORMAT}
  * @param enabled whether feature versioning is in use
  * @param levels the finalized levels, by feature
- * @param disabling the features among them that are being disabled: their groups admit no members, and are converted to classic ones
+ * @param disabling the features among them that are being disabled: their groups admit no members, and are converted to
+ *     classic ones
  */
 public record FinalizedFeatures(
         int format, boolean enabled, SortedMap<String, Levels> levels, SortedSet<Feature> disabling) {
@@ -69,8 +70,8 @@ public record FinalizedFeatures(
     }
 
     /**
-     * These features in the format for this protocol level. Regent's features keep Kafka's brokers out, so they stay at every level,
-     * and in the first format: Kafka 2.8 cannot parse the second one, and would keep running.
+     * These features in the format for this protocol level. Regent's features keep Kafka's brokers out, so they stay at
+     * every level, and in the first format: Kafka 2.8 cannot parse the second one, and would keep running.
      */
     public FinalizedFeatures at(ProtocolLevel level) {
         if (!active().isEmpty()) {

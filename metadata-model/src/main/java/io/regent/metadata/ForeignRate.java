@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 public record ForeignRate(OptionalInt brokerId, long bytesPerSecond) {
 
     /**
-     * The lower of the two rates that others have set for a broker, in its own configuration or else by default, if it is below the limit.
+     * The lower of the two rates that others have set for a broker, in its own configuration or else by default, if it
+     * is below the limit.
      *
      * @param owned the controller's own throttles in the broker's configuration, by key
      */

@@ -20,16 +20,16 @@ import org.pcollections.PSet;
 /**
  * Makes the next {@link ClusterImage} from a given one, and records what it touched.
  *
- * <p>Reads see the edits made so far. The cost depends on the size of the change: a topic's arrays are copied once, when one
- * of its partitions is first touched. Used by one thread, for one step.
+ * <p>Reads see the edits made so far. The cost depends on the size of the change: a topic's arrays are copied once,
+ * when one of its partitions is first touched. Used by one thread, for one step.
  */
 public final class ImageEditor {
 
     private final ClusterImage base;
     private final Map<String, OpenTopic> open = new TreeMap<>();
     /**
-     * The topics whose znode version was raised already: each znode is written once, even if an image is taken between two
-     * edits.
+     * The topics whose znode version was raised already: each znode is written once, even if an image is taken between
+     * two edits.
      */
     private final Set<String> rewritten = new HashSet<>();
 
@@ -240,7 +240,10 @@ public final class ImageEditor {
         return this;
     }
 
-    /** See {@link TopicImage#withProvisionalId}. Nothing is written or announced, so the topic does not count as touched. */
+    /**
+     * See {@link TopicImage#withProvisionalId}. Nothing is written or announced, so the topic does not count as
+     * touched.
+     */
     public ImageEditor setProvisionalId(String name, TopicId id) {
         OpenTopic edited = open(name);
         edited.topic = edited.topic.withProvisionalId(id);
@@ -263,8 +266,9 @@ public final class ImageEditor {
     }
 
     /**
-     * Sets a partition's assignment, adding the partition if the topic does not have it. However many assignments change in
-     * one edit, the topic's znode is written once and its version rises by one. Partition 0 counts as touched, too.
+     * Sets a partition's assignment, adding the partition if the topic does not have it. However many assignments
+     * change in one edit, the topic's znode is written once and its version rises by one. Partition 0 counts as
+     * touched, too.
      *
      * @throws IllegalArgumentException when there is no such topic
      */
@@ -370,8 +374,8 @@ public final class ImageEditor {
     }
 
     /**
-     * Replaces the content of {@code /latest_producer_id_block}. The lowest id that may be allocated rises with it, and never
-     * falls.
+     * Replaces the content of {@code /latest_producer_id_block}. The lowest id that may be allocated rises with it, and
+     * never falls.
      */
     public ImageEditor setProducerIds(ZnodeCopy<ProducerIdBlock> last) {
         ledger = ledger.withProducerIds(last);
@@ -451,8 +455,8 @@ public final class ImageEditor {
     }
 
     /**
-     * The image with all edits so far. The editor can still be used afterwards; topics that are touched again are copied
-     * again.
+     * The image with all edits so far. The editor can still be used afterwards; topics that are touched again are
+     * copied again.
      */
     public ClusterImage image() {
         open.values().forEach(this::settle);

@@ -6,12 +6,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The last registration of each broker that a controller has handled. A broker with another epoch has restarted since, and the
- * partition states do not show that yet. Immutable.
+ * The last registration of each broker that a controller has handled. A broker with another epoch has restarted since,
+ * and the partition states do not show that yet. Immutable.
  *
  * @param controllerEpoch the last term that kept this record; Apache Kafka's controllers keep none
- * @param otherTerms how many terms up to that one were not counted as Regent's, if {@link #isCounted}. It is negative after the
- *     controller epoch was set back by hand
+ * @param otherTerms how many terms up to that one were not counted as Regent's, if {@link #isCounted}. It is negative
+ *     after the controller epoch was set back by hand
  * @param brokers by broker id
  */
 public record KnownBrokers(int controllerEpoch, int otherTerms, SortedMap<Integer, Entry> brokers) {
@@ -47,8 +47,8 @@ public record KnownBrokers(int controllerEpoch, int otherTerms, SortedMap<Intege
     }
 
     /**
-     * What a new term may rely on: this record if every term since it was written was Regent's, and no registrations otherwise. Another
-     * controller may have handled restarts without recording them.
+     * What a new term may rely on: this record if every term since it was written was Regent's, and no registrations
+     * otherwise. Another controller may have handled restarts without recording them.
      *
      * @param epoch the controller epoch of the new term
      * @param regentTerms the number of terms that were counted as Regent's, with the new one

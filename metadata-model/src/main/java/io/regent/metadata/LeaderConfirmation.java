@@ -12,7 +12,10 @@ public record LeaderConfirmation(long brokerEpoch, int controllerId, int control
     /** No controller has named the broker as the leader. */
     public static final LeaderConfirmation NONE = new LeaderConfirmation(-1, -1, -1);
 
-    /** The confirmation after a further request. A request for an earlier registration may arrive late, and revokes nothing. */
+    /**
+     * The confirmation after a further request. A request for an earlier registration may arrive late, and revokes
+     * nothing.
+     */
     public LeaderConfirmation followedBy(LeaderConfirmation next) {
         return next.brokerEpoch >= brokerEpoch
                 ? next

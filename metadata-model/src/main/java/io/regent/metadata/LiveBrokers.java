@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The live brokers in the order of their ids. Successive images share this object until a broker changes, so the channel of each broker
- * sees in constant time that the list is the same. Immutable.
+ * The live brokers in the order of their ids. Successive images share this object until a broker changes, so the
+ * channel of each broker sees in constant time that the list is the same. Immutable.
  */
 final class LiveBrokers {
     static final LiveBrokers NONE = new LiveBrokers(Map.of());

@@ -7,8 +7,8 @@ import java.util.OptionalLong;
  *
  * @param epoch the leader epoch of the last record; {@link #NO_EPOCH}; or {@link #EPOCH_NOT_REPORTED}
  * @param offset the log end offset
- * @param checksum that of the batch with the last record. It is read only for a {@link LogQuestion} with a limit, and is empty if
- *     retention or compaction has changed the batch
+ * @param checksum that of the batch with the last record. It is read only for a {@link LogQuestion} with a limit, and
+ *     is empty if retention or compaction has changed the batch
  * @param startOffset the log start offset; empty if the broker has not reported it
  */
 public record LogEnd(int epoch, long offset, OptionalLong checksum, OptionalLong startOffset) {

@@ -9,8 +9,9 @@ import java.util.TreeMap;
  * The part of the image that concerns plans and maintenance. Immutable.
  *
  * @param head of the last plan; its moves are read only by the controller that executes it
- * @param formerOrders the replicas of partitions before their reassignment, where the topic's znode has lost their order or
- *     names only replicas to remove; the target, if such a reassignment has arrived. An entry may outlast its reassignment
+ * @param formerOrders the replicas of partitions before their reassignment, where the topic's znode has lost their
+ *     order or names only replicas to remove; the target, if such a reassignment has arrived. An entry may outlast its
+ *     reassignment
  * @param ownsThrottles whether ZooKeeper may hold throttles that a controller has set
  */
 public record Operations(

@@ -11,8 +11,9 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * An immutable map from partitions to values. It is usually empty, but has an entry for every partition after a power cut. So an entry
- * is only a slot in the list of its {@link PartitionGroup}, and an {@link Editor} copies that list once, however many slots it changes.
+ * An immutable map from partitions to values. It is usually empty, but has an entry for every partition after a power
+ * cut. So an entry is only a slot in the list of its {@link PartitionGroup}, and an {@link Editor} copies that list
+ * once, however many slots it changes.
  */
 public final class PartitionMap<V> {
     /** The lists are never changed. A partition without a value has null, and no list ends with null. */
@@ -75,7 +76,10 @@ public final class PartitionMap<V> {
         return groups.hashCode();
     }
 
-    /** Makes the next map. Reads see the edits so far. An edited group that has no value left is removed. Used by one thread. */
+    /**
+     * Makes the next map. Reads see the edits so far. An edited group that has no value left is removed. Used by one
+     * thread.
+     */
     static final class Editor<V> {
         private final Map<PartitionGroup, List<V>> edited = new HashMap<>();
         private PartitionMap<V> base;

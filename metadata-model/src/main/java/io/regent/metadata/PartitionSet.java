@@ -37,7 +37,9 @@ public final class PartitionSet {
         this.members = members;
     }
 
-    /** Keeps the map without a copy: the caller must not change it or its bit sets afterwards. No bit set may be empty. */
+    /**
+     * Keeps the map without a copy: the caller must not change it or its bit sets afterwards. No bit set may be empty.
+     */
     private PartitionSet(SortedMap<String, BitSet> numbers) {
         Members all = Members.of(numbers);
         this.members = () -> all;
@@ -48,8 +50,8 @@ public final class PartitionSet {
     }
 
     /**
-     * A set that is computed at the first access to its members, once and by that thread. Creating it costs nothing, even for
-     * a whole cluster.
+     * A set that is computed at the first access to its members, once and by that thread. Creating it costs nothing,
+     * even for a whole cluster.
      *
      * @param made must return the same set at every call
      */

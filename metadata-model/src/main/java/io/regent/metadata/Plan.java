@@ -2,7 +2,10 @@ package io.regent.metadata;
 
 import java.util.List;
 
-/** Approved moves, at most one for each partition, which the controller executes. A cluster has one plan at a time. Immutable. */
+/**
+ * Approved moves, at most one for each partition, which the controller executes. A cluster has one plan at a time.
+ * Immutable.
+ */
 public record Plan(PlanHead head, List<Move> moves) {
 
     public Plan {

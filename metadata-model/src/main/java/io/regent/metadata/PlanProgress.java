@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * What the controller must remember about a plan, because the assignments do not show it. Moves are named by their index in the plan.
- * Immutable: holders do not change {@code settled}.
+ * What the controller must remember about a plan, because the assignments do not show it. Moves are named by their
+ * index in the plan. Immutable: holders do not change {@code settled}.
  *
  * @param settled the moves that are done or skipped; they are not repeated if their partition is moved again
  * @param prepared the moves that are throttled, and begin with the next step

@@ -13,10 +13,12 @@ import java.util.TreeSet;
  * @param done the moves that have ended as planned
  * @param skipped the moves that will not be made, since the cluster has changed or they are unsafe
  * @param firstSkipped up to {@link #MAX_LISTED} of them
- * @param running up to {@link #MAX_LISTED} of the {@code runningCount} moves in progress, those that do not advance first
+ * @param running up to {@link #MAX_LISTED} of the {@code runningCount} moves in progress, those that do not advance
+ *     first
  * @param waiting why the other moves have not begun, the most frequent reason first
  * @param notes sentences about the plan as a whole
- * @param isStuck whether the plan is not paused, and none of its remaining moves advances. Another plan may then replace it
+ * @param isStuck whether the plan is not paused, and none of its remaining moves advances. Another plan may then
+ *     replace it
  * @param awaited the dead brokers in the targets of the remaining moves
  */
 public record PlanStatus(

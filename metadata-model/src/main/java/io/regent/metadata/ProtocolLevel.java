@@ -1,6 +1,9 @@
 package io.regent.metadata;
 
-/** The values of {@code inter.broker.protocol.version} at which a controller starts to write something new, in ascending order. */
+/**
+ * The values of {@code inter.broker.protocol.version} at which a controller starts to write something new, in ascending
+ * order.
+ */
 public enum ProtocolLevel {
     /** The oldest that Regent controls. */
     V2_4(2, 4),

@@ -13,12 +13,14 @@ import java.util.stream.IntStream;
 /**
  * An immutable, ordered list of broker ids: a replica list or an ISR.
  *
- * <p>A cluster has hundreds of thousands of these but few different ones, so equal lists are the same object. Safe for use by
- * any thread.
+ * <p>A cluster has hundreds of thousands of these but few different ones, so equal lists are the same object. Safe for
+ * use by any thread.
  */
 public final class Replicas {
 
-    /** Up to this many ids, comparing all pairs is the fastest check for duplicates. It runs for each list that is read. */
+    /**
+     * Up to this many ids, comparing all pairs is the fastest check for duplicates. It runs for each list that is read.
+     */
     private static final int SHORT_LIST = 32;
 
     private static final Interner<Replicas> INTERNER = Interners.newWeakInterner();

@@ -6,11 +6,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The content of {@code /admin/reassign_partitions}, with the id and version of the znode. Tools may replace the znode at any
- * time, and the controller must not overwrite requests that it has not read. Immutable.
+ * The content of {@code /admin/reassign_partitions}, with the id and version of the znode. Tools may replace the znode
+ * at any time, and the controller must not overwrite requests that it has not read. Immutable.
  *
- * @param targets the target replicas by partition; empty if the znode does not exist or is unreadable, or if all reassignments are
- *     done
+ * @param targets the target replicas by partition; empty if the znode does not exist or is unreadable, or if all
+ *     reassignments are done
  * @param czxid the transaction that created the znode
  * @param version its {@code dataVersion}
  */

@@ -9,7 +9,8 @@ import java.util.TreeMap;
  * How far one broker has come with converting the groups of the features that are being disabled. Immutable.
  *
  * @param featuresVersion the version of {@code /feature} since which the broker admits no members to these groups
- * @param retired the partitions of {@code __consumer_offsets} that have no such group on any in-sync replica, each with the leader epoch in which this broker found that
+ * @param retired the partitions of {@code __consumer_offsets} that have no such group on any in-sync replica, each with
+ *     the leader epoch in which this broker found that
  * @param groupsWithMembers the first {@link #MAX_GROUPS} of the groups that cannot be converted
  */
 public record RetirementReport(

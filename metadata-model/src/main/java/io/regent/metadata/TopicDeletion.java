@@ -10,8 +10,8 @@ import org.pcollections.PSet;
  *
  * <p>Not stored in ZooKeeper: a new term starts over, and replicas without a log confirm at once.
  *
- * @param deleted the id of the topic after its deletion, as long as its {@code /admin/delete_topics} znode may still exist;
- *     {@link TopicId#NONE} before
+ * @param deleted the id of the topic after its deletion, as long as its {@code /admin/delete_topics} znode may still
+ *     exist; {@link TopicId#NONE} before
  */
 public record TopicDeletion(PMap<Integer, PSet<Integer>> confirmedByBroker, TopicId deleted) {
 

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 /**
  * A topic and its partitions at one moment. Immutable.
  *
- * <p>Partitions are numbered from 0. A number that is missing in the topic's znode, as older tools could write it, has {@link
- * Assignment#NONE}.
+ * <p>Partitions are numbered from 0. A number that is missing in the topic's znode, as older tools could write it, has
+ * {@link Assignment#NONE}.
  */
 public final class TopicImage {
 
@@ -46,8 +46,8 @@ public final class TopicImage {
      * @param config the overrides of {@code /config/topics/NAME}
      * @param version the {@code dataVersion} of {@code /brokers/topics/NAME}
      * @param assignments by partition number; not copied, so the caller must not change it
-     * @param states by partition number, {@link PartitionState#NONE} where there is no state znode; as many as assignments;
-     *     not copied, so the caller must not change it
+     * @param states by partition number, {@link PartitionState#NONE} where there is no state znode; as many as
+     *     assignments; not copied, so the caller must not change it
      */
     public static TopicImage of(
             String name,
@@ -64,8 +64,8 @@ public final class TopicImage {
     }
 
     /**
-     * A topic whose znode exists but is unreadable. Its name is taken, and it can be deleted. It has no partitions, so the
-     * controller decides nothing else about it.
+     * A topic whose znode exists but is unreadable. Its name is taken, and it can be deleted. It has no partitions, so
+     * the controller decides nothing else about it.
      *
      * @param version the {@code dataVersion} of {@code /brokers/topics/NAME}
      */
@@ -87,14 +87,16 @@ public final class TopicImage {
         return id;
     }
 
-    /** What distinguishes the topic from others of its name: its id, else its provisional id, else {@link TopicId#NONE}. */
+    /**
+     * What distinguishes the topic from others of its name: its id, else its provisional id, else {@link TopicId#NONE}.
+     */
     public TopicId identity() {
         return identity;
     }
 
     /**
-     * The topic with an id that exists in this node's memory only, and is neither stored nor sent. It becomes the topic's id when the
-     * cluster starts to use ids. A topic that has an id stays as it is.
+     * The topic with an id that exists in this node's memory only, and is neither stored nor sent. It becomes the
+     * topic's id when the cluster starts to use ids. A topic that has an id stays as it is.
      */
     public TopicImage withProvisionalId(TopicId provisional) {
         return id.isPresent() ? this : new TopicImage(name, id, provisional, config, version, assignments, states);

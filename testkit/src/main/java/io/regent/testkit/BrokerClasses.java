@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts clusters from the libraries inside the testkit's jar, so that a test may have its own versions of them. Where the classes are
- * not in that jar, as in Regent's own build, the brokers share the test's class path.
+ * Starts clusters from the libraries inside the testkit's jar, so that a test may have its own versions of them. Where
+ * the classes are not in that jar, as in Regent's own build, the brokers share the test's class path.
  *
  * <p>The libraries are loaded once in a JVM: only the first cluster pays for that.
  */
@@ -40,7 +40,10 @@ final class BrokerClasses {
         }
     }
 
-    /** A provider that a system property names is the test's. The brokers' SLF4J starts without seeing it, after the test's has read it. */
+    /**
+     * A provider that a system property names is the test's. The brokers' SLF4J starts without seeing it, after the
+     * test's has read it.
+     */
     private static ClassLoader withOwnLog(ClassLoader libraries) throws ReflectiveOperationException {
         String provider = System.getProperty(LOG_PROVIDER);
         if (provider != null) {

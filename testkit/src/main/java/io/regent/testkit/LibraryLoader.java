@@ -45,7 +45,9 @@ final class LibraryLoader extends ClassLoader {
         return jar.getEntry(path.startsWith(OWN_PART) ? path : LIBRARIES + path);
     }
 
-    /** Looks into the jar first: for thousands of classes, this is quicker than an exception from the parent for each. */
+    /**
+     * Looks into the jar first: for thousands of classes, this is quicker than an exception from the parent for each.
+     */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         synchronized (getClassLoadingLock(name)) {

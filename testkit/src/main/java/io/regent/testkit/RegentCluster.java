@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
  * }
  * }</pre>
  *
- * <p>The brokers have the ids from 1 on, and listen on 127.0.0.1. A broker that is started again has its old address and its logs.
+ * <p>The brokers have the ids from 1 on, and listen on 127.0.0.1. A broker that is started again has its old address
+ * and its logs.
  *
  * <p>Thread-safe: faults may be injected by several threads. Every method that takes a broker id throws
  * {@link IllegalArgumentException} if the cluster has no such broker, and every method except {@link #close} throws
@@ -88,7 +89,10 @@ public final class RegentCluster implements AutoCloseable {
             return this;
         }
 
-        /** Creates a topic at the start, with the brokers' defaults. A later call with the same name replaces an earlier one. */
+        /**
+         * Creates a topic at the start, with the brokers' defaults. A later call with the same name replaces an earlier
+         * one.
+         */
         public Builder topic(String name) {
             return topic(name, new TopicPlan(Optional.empty(), Optional.empty(), Map.of()));
         }
@@ -172,12 +176,12 @@ public final class RegentCluster implements AutoCloseable {
         }
 
         /**
-         * Secures the brokers: TLS, logins by SCRAM-SHA-512, and ACLs. The super user {@code admin} always exists. Clients connect
-         * with {@link RegentCluster#clientProperties}.
+         * Secures the brokers: TLS, logins by SCRAM-SHA-512, and ACLs. The super user {@code admin} always exists.
+         * Clients connect with {@link RegentCluster#clientProperties}.
          *
          * @param names further users, who may do nothing until the admin creates ACLs for them
-         * @throws IllegalArgumentException if a name is {@code admin} or {@code broker}, or has other characters than ASCII letters,
-         *     digits and {@code _.-}
+         * @throws IllegalArgumentException if a name is {@code admin} or {@code broker}, or has other characters than
+         *     ASCII letters, digits and {@code _.-}
          */
         public Builder secure(String... names) {
             for (String name : names) {
@@ -193,12 +197,13 @@ public final class RegentCluster implements AutoCloseable {
         }
 
         /**
-         * Starts the cluster. When this returns, every broker knows all others, so that a topic with a replica on each can be created
-         * and written at once, and the topics of {@link #topic} have their leaders.
+         * Starts the cluster. When this returns, every broker knows all others, so that a topic with a replica on each
+         * can be created and written at once, and the topics of {@link #topic} have their leaders.
          *
-         * @throws IllegalArgumentException if a property or a topic is wrong, with the broker's own message, or the ports contradict each other
-         * @throws IllegalStateException if a broker cannot start, with the reason, such as a port that is taken. Nothing is
-         *     left of the cluster in either case.
+         * @throws IllegalArgumentException if a property or a topic is wrong, with the broker's own message, or the
+         *     ports contradict each other
+         * @throws IllegalStateException if a broker cannot start, with the reason, such as a port that is taken.
+         *     Nothing is left of the cluster in either case.
          */
         public RegentCluster start() {
             return new RegentCluster(plan(), false);
@@ -236,8 +241,8 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
-     * What Kafka's Java clients need to connect, in a new map to which the caller may add: {@code bootstrap.servers}, and on a
-     * secured cluster the TLS settings and the login of {@code admin}.
+     * What Kafka's Java clients need to connect, in a new map to which the caller may add: {@code bootstrap.servers},
+     * and on a secured cluster the TLS settings and the login of {@code admin}.
      */
     public Map<String, Object> clientProperties() {
         return clientProperties(Optional.empty());
@@ -265,7 +270,8 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
-     * The id of the active controller. Waits while there is none, as after {@link #killController}, for a minute at most.
+     * The id of the active controller. Waits while there is none, as after {@link #killController}, for a minute at
+     * most.
      *
      * @throws IllegalStateException if there is still none then, or no broker is running
      */
@@ -285,8 +291,10 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
-     * Ends a broker as {@code kill -9} ends its process. Its connections break and its port refuses new ones. There is no controlled shutdown, its ZooKeeper session stays until it expires, and its logs have to be recovered at the next start.
-     * Returns when all its threads have ended, which takes a few tenths of a second; the others take over meanwhile.
+     * Ends a broker as {@code kill -9} ends its process. Its connections break and its port refuses new ones. There is
+     * no controlled shutdown, its ZooKeeper session stays until it expires, and its logs have to be recovered at the
+     * next start. Returns when all its threads have ended, which takes a few tenths of a second; the others take over
+     * meanwhile.
      *
      * @throws IllegalStateException if the broker is down
      */
@@ -295,8 +303,9 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
-     * Shuts a broker down as SIGTERM does: its leaders move to other in-sync replicas first, and its logs are closed cleanly. Returns when
-     * all others know that it has left. A partition without another in-sync replica has no leader afterwards.
+     * Shuts a broker down as SIGTERM does: its leaders move to other in-sync replicas first, and its logs are closed
+     * cleanly. Returns when all others know that it has left. A partition without another in-sync replica has no leader
+     * afterwards.
      *
      * @throws IllegalStateException if the broker is down, or hangs
      */
@@ -305,8 +314,9 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
-     * Makes a broker hang, as SIGSTOP does to its process. New connections are accepted, but no request or response is sent, and its ZooKeeper session expires after {@code zookeeper.session.timeout.ms}. Only what needs neither the network nor a
-     * clock still runs inside.
+     * Makes a broker hang, as SIGSTOP does to its process. New connections are accepted, but no request or response is
+     * sent, and its ZooKeeper session expires after {@code zookeeper.session.timeout.ms}. Only what needs neither the
+     * network nor a clock still runs inside.
      *
      * @throws IllegalStateException if the broker is down, or hangs
      */
@@ -326,8 +336,9 @@ public final class RegentCluster implements AutoCloseable {
     }
 
     /**
-     * Ends all brokers, and the ZooKeeper if the cluster started it. No thread, file, port or MBean of theirs is left. A second call does
-     * nothing, and neither does a call on a cluster of {@link RegentExtension#shared}, which other tests still need.
+     * Ends all brokers, and the ZooKeeper if the cluster started it. No thread, file, port or MBean of theirs is left.
+     * A second call does nothing, and neither does a call on a cluster of {@link RegentExtension#shared}, which other
+     * tests still need.
      */
     @Override
     public void close() {

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Hands JUnit tests a {@link RegentCluster}, as a parameter of test methods and of those with {@code @BeforeEach} and the like:
+ * Hands JUnit tests a {@link RegentCluster}, as a parameter of test methods and of those with {@code @BeforeEach} and
+ * the like:
  *
  * <pre>{@code
  * @ExtendWith(RegentExtension.class)
@@ -19,8 +20,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * }
  * }</pre>
  *
- * <p>All tests of the class share the cluster, which ends with the class. On a test method instead, or in an instance field, the
- * extension gives each test its own. A field can also describe the cluster:
+ * <p>All tests of the class share the cluster, which ends with the class. On a test method instead, or in an instance
+ * field, the extension gives each test its own. A field can also describe the cluster:
  *
  * <pre>{@code
  * @RegisterExtension
@@ -65,8 +66,8 @@ public final class RegentExtension
     }
 
     /**
-     * The cluster that tests get as a parameter. Starts it if JUnit has not called this extension yet, so that other extensions and
-     * Spring's {@code @DynamicPropertySource} may call this in any order.
+     * The cluster that tests get as a parameter. Starts it if JUnit has not called this extension yet, so that other
+     * extensions and Spring's {@code @DynamicPropertySource} may call this in any order.
      */
     public RegentCluster cluster() {
         return holder.cluster();

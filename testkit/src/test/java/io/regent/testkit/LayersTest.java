@@ -9,7 +9,9 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.regent.testing.MainClasses;
 import io.regent.testing.PackageOrder;
 
-/** The API and the brokers run in different class loaders, so both may refer only to the types that pass between them. */
+/**
+ * The API and the brokers run in different class loaders, so both may refer only to the types that pass between them.
+ */
 @AnalyzeClasses(packages = "io.regent.testkit", importOptions = MainClasses.class)
 class LayersTest {
 

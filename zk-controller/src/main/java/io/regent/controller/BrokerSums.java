@@ -6,7 +6,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** A sum for each broker, for loops over all moves of a plan: the usual ids need neither boxing nor hashing. Used by one thread. */
+/**
+ * A sum for each broker, for loops over all moves of a plan: the usual ids need neither boxing nor hashing. Used by one
+ * thread.
+ */
 final class BrokerSums {
 
     /** Covers the ids that Kafka generates, which begin at 1001. */

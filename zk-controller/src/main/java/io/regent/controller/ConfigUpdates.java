@@ -10,7 +10,8 @@ import java.util.Collection;
 
 /**
  * Configurations were changed under {@code /config}: the image learns them, and where unclean elections have become
- * allowed, partitions that wait for a leader get one, as in Kafka. Suspected replicas leave the ISRs that have enough members without them. Pure.
+ * allowed, partitions that wait for a leader get one, as in Kafka. Suspected replicas leave the ISRs that have enough
+ * members without them. Pure.
  */
 record ConfigUpdates(ControllerSettings settings, Term term) {
 

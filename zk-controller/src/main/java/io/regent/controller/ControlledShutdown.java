@@ -15,8 +15,8 @@ import io.regent.metadata.TopicImage;
 import java.util.OptionalInt;
 
 /**
- * ControlledShutdown: moves leadership away from a broker, removes it from the ISRs, and stops its replicas. The
- * broker may repeat the request until no partition remains. Pure.
+ * ControlledShutdown: moves leadership away from a broker, removes it from the ISRs, and stops its replicas. The broker
+ * may repeat the request until no partition remains. Pure.
  */
 record ControlledShutdown(Term term) {
 

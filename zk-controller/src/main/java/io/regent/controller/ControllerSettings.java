@@ -11,7 +11,8 @@ import io.regent.metadata.ProtocolLevel;
  * @param topicDeletion {@code delete.topic.enable}
  * @param imbalancePercentage {@code leader.imbalance.per.broker.percentage}: above it, an automatic preferred election
  *     moves leaders back
- * @param protocol that of {@code inter.broker.protocol.version}: the highest that the controller uses, whatever the brokers have
+ * @param protocol that of {@code inter.broker.protocol.version}: the highest that the controller uses, whatever the
+ *     brokers have
  * @param recoveryTimeoutMs {@code regent.leader.recovery.timeout.ms}: how long a comparison of logs waits for a replica
  */
 public record ControllerSettings(

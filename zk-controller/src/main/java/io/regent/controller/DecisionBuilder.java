@@ -32,8 +32,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Builds the decision of one step: the next image, and the reasons for its changes. However often a partition is decided in
- * the step, its znode is written once and its epochs rise by one. Used by one thread, for one step.
+ * Builds the decision of one step: the next image, and the reasons for its changes. However often a partition is
+ * decided in the step, its znode is written once and its epochs rise by one. Used by one thread, for one step.
  */
 final class DecisionBuilder {
 
@@ -202,8 +202,8 @@ final class DecisionBuilder {
     }
 
     /**
-     * Drops each entry of {@code /admin/reassign_partitions} whose partition is not being reassigned as requested: it has
-     * arrived, was reassigned elsewhere, is being deleted, or could not be reassigned.
+     * Drops each entry of {@code /admin/reassign_partitions} whose partition is not being reassigned as requested: it
+     * has arrived, was reassigned elsewhere, is being deleted, or could not be reassigned.
      */
     private void dropSettledRequests() {
         RequestedReassignments orders = editor.requestedReassignments();

@@ -108,8 +108,8 @@ public final class ElectionRules {
     }
 
     /**
-     * The member that replaces a leader. Kafka would also elect a suspected one, which may be alive and complete. An avoided
-     * member may not learn of its election, so other reachable ones come first.
+     * The member that replaces a leader. Kafka would also elect a suspected one, which may be alive and complete. An
+     * avoided member may not learn of its election, so other reachable ones come first.
      */
     OptionalInt successorAmong(Replicas members) {
         Replicas ordered = bestFirst(replicas.filter(members::contains));
@@ -145,8 +145,8 @@ public final class ElectionRules {
     }
 
     /**
-     * Rule 3. The registration of a crashed broker takes it out of the ISR. If the other members had died before it, the
-     * ISR would keep one of those, and the partition would wait for a broker that may never return.
+     * Rule 3. The registration of a crashed broker takes it out of the ISR. If the other members had died before it,
+     * the ISR would keep one of those, and the partition would wait for a broker that may never return.
      */
     public static boolean delaysRegistration(PartitionState state, int crashedBrokerId) {
         return state.hasLeader() && state.isr().size() > 1 && state.isr().contains(crashedBrokerId);

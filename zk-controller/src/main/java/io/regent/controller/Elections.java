@@ -27,7 +27,10 @@ import java.util.function.IntPredicate;
  */
 record Elections(ControllerSettings settings, Term term) {
 
-    /** The most leaders that maintenance or a plan moves in one step. Each partition refuses writes until its whole portion has new roles. */
+    /**
+     * The most leaders that maintenance or a plan moves in one step. Each partition refuses writes until its whole
+     * portion has new roles.
+     */
     static final int PORTION = 250;
 
     /** A client requested elections (KIP-183, KIP-460). */
@@ -53,7 +56,9 @@ record Elections(ControllerSettings settings, Term term) {
         return builder.build(new ControllerResponse.LeadersElected(results));
     }
 
-    /** A tool wrote {@code /admin/preferred_replica_election}. Elections that are not possible are logged and dropped. */
+    /**
+     * A tool wrote {@code /admin/preferred_replica_election}. Elections that are not possible are logged and dropped.
+     */
     Decision observed(ClusterImage now, Event.PreferredElectionsObserved event) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
         WarningList warnings = new WarningList();

@@ -7,7 +7,9 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 
-/** Raises the leader epoch of an unchanged state, where a follower outside the ISR must be fenced or restarted. Pure. */
+/**
+ * Raises the leader epoch of an unchanged state, where a follower outside the ISR must be fenced or restarted. Pure.
+ */
 record EpochRenewal(DecisionBuilder builder, ClusterImage image, Restarts restarts) {
 
     void renewIfNeeded(PartitionId partition, PartitionState state) {

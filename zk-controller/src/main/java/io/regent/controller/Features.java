@@ -10,10 +10,9 @@ import java.util.Optional;
 
 /**
  * Sets {@code /feature} up as each controller of Kafka does when it is elected (KIP-584): enabled from
- * {@code inter.broker.protocol.version} 2.7 on, disabled and without features below. It is not created below 2.7, since the releases before
- * that do not have it. Finalized features stay where versioning was enabled already, and
- * Regent's own always stay. An invalid znode is left alone until it is repaired.
- * Pure.
+ * {@code inter.broker.protocol.version} 2.7 on, disabled and without features below. It is not created below 2.7, since
+ * the releases before that do not have it. Finalized features stay where versioning was enabled already, and Regent's
+ * own always stay. An invalid znode is left alone until it is repaired. Pure.
  */
 record Features(Term term) {
 

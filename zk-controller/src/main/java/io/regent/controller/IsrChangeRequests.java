@@ -75,8 +75,8 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
     }
 
     /**
-     * Refuses a request as a whole. Leaders retry such a request after a back-off (50 ms in Kafka), whereas they retry a
-     * retriable error of a single partition at once.
+     * Refuses a request as a whole. Leaders retry such a request after a back-off (50 ms in Kafka), whereas they retry
+     * a retriable error of a single partition at once.
      */
     private static Decision refusedWhole(
             DecisionBuilder builder, ControllerRequests.AlterPartition request, Outcome why) {
@@ -187,10 +187,10 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
     }
 
     /**
-     * Refuses with an error after which leaders repeat the request, as an invalid znode may be repaired. After an unknown
-     * topic or partition they wait for a new leader epoch. NOT_CONTROLLER would delay the other partitions of the request.
-     * After INELIGIBLE_REPLICA they return to the last ISR that was confirmed; but the change may have been written and only
-     * its response lost, and then that ISR is too small.
+     * Refuses with an error after which leaders repeat the request, as an invalid znode may be repaired. After an
+     * unknown topic or partition they wait for a new leader epoch. NOT_CONTROLLER would delay the other partitions of
+     * the request. After INELIGIBLE_REPLICA they return to the last ISR that was confirmed; but the change may have
+     * been written and only its response lost, and then that ISR is too small.
      */
     private static Outcome unreadable(String what) {
         return Outcome.refused(
@@ -227,8 +227,8 @@ record IsrChangeRequests(ControllerSettings settings, Term term) {
     }
 
     /**
-     * Whether a member of the ISR still has the broker epoch that the leader knows (KIP-903): if it restarted after it had
-     * caught up, it may have lost records.
+     * Whether a member of the ISR still has the broker epoch that the leader knows (KIP-903): if it restarted after it
+     * had caught up, it may have lost records.
      */
     private static boolean isRegisteredAs(ClusterImage now, int brokerId, PartitionChange change) {
         Long epoch = change.brokerEpochs().get(brokerId);

@@ -29,7 +29,10 @@ final class LeaderElection {
                 .map(leader -> new Result(leader, state.isr(), state.recovery(), Reason.MAINTENANCE));
     }
 
-    /** The leader stays if it is still a replica, else another member of the ISR leads; brokers that are no longer replicas leave the ISR. */
+    /**
+     * The leader stays if it is still a replica, else another member of the ISR leads; brokers that are no longer
+     * replicas leave the ISR.
+     */
     static Optional<Result> reassigned(Replicas replicas, PartitionState state, IntPredicate eligible, Reason reason) {
         Replicas members = state.isr().filter(replicas::contains);
         Optional<Integer> leader = members.contains(state.leader())

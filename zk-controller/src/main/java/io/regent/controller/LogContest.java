@@ -13,11 +13,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Compares the logs of a partition's live replicas, and queries their brokers for what it does not know yet. Pure; used for one step.
+ * Compares the logs of a partition's live replicas, and queries their brokers for what it does not know yet. Pure; used
+ * for one step.
  *
- * <p>A longer log, or one with a later epoch, need not have the committed records of a shorter one: a former leader may hold records that
- * were never committed in their place. So a replica replaces another only if its log contains the other's whole log. Anything unknown
- * proves nothing.
+ * <p>A longer log, or one with a later epoch, need not have the committed records of a shorter one: a former leader may
+ * hold records that were never committed in their place. So a replica replaces another only if its log contains the
+ * other's whole log. Anything unknown proves nothing.
  */
 final class LogContest {
 
@@ -111,8 +112,8 @@ final class LogContest {
 
     /**
      * Whether both logs have the same record where the shorter one ends. The epochs alone do not show it: under Kafka's
-     * controller a leader can lose its tail unnoticed, and then write other records in the same epoch. Only if compaction
-     * has changed a batch, so that it has no checksum to compare, do the epochs decide.
+     * controller a leader can lose its tail unnoticed, and then write other records in the same epoch. Only if
+     * compaction has changed a batch, so that it has no checksum to compare, do the epochs decide.
      */
     private boolean haveSameRecordBelow(LogEnd end, int first, int second) {
         LogEnd ofFirst = response(new Subject(first, end.offset()));
@@ -125,8 +126,8 @@ final class LogContest {
     }
 
     /**
-     * The incumbent may have responded before it learned that it no longer leads. Its log may then have grown since, and
-     * the winner may have copied only a part of that.
+     * The incumbent may have responded before it learned that it no longer leads. Its log may then have grown since,
+     * and the winner may have copied only a part of that.
      */
     private void queryAgainIfOlder(int incumbent, int winner) {
         Subject whole = wholeLogOf(incumbent);
@@ -171,7 +172,10 @@ final class LogContest {
         return response(wholeLogOf(brokerId));
     }
 
-    /** Makes the query if it is new, or if a later one has replaced it. Without a response nothing is known of the log, as after a denial. */
+    /**
+     * Makes the query if it is new, or if a later one has replaced it. Without a response nothing is known of the log,
+     * as after a denial.
+     */
     private LogEnd response(Subject subject) {
         Optional<Probe> probe = probe(subject);
         Optional<LogEnd> end = probe.flatMap(Probe::end);

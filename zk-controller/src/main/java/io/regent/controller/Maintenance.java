@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Moves leadership away from brokers in maintenance. They stay in their ISRs and assignments, so nothing is copied and nothing has to be
- * undone. Other elections avoid them by {@link BrokerMarks#leaderOrder}. Pure.
+ * Moves leadership away from brokers in maintenance. They stay in their ISRs and assignments, so nothing is copied and
+ * nothing has to be undone. Other elections avoid them by {@link BrokerMarks#leaderOrder}. Pure.
  */
 record Maintenance(Term term) {
 

@@ -15,7 +15,10 @@ public final class MinIsr {
 
     private MinIsr() {}
 
-    /** The topic's own setting; without one what {@code /config/brokers} says, then the broker's static setting. Empty if that is not known. */
+    /**
+     * The topic's own setting; without one what {@code /config/brokers} says, then the broker's static setting. Empty
+     * if that is not known.
+     */
     static OptionalInt on(int brokerId, String topic, ClusterImage image, KnownBrokers known) {
         int minIsr = on(brokerId, topic, image, () -> known.minIsr(brokerId));
         return minIsr == KnownBrokers.UNKNOWN_MIN_ISR ? OptionalInt.empty() : OptionalInt.of(minIsr);
@@ -48,7 +51,10 @@ public final class MinIsr {
                 .orElse(OptionalInt.empty());
     }
 
-    /** The highest setting on any of these brokers, since each of them may come to lead. Not capped by the number of replicas. */
+    /**
+     * The highest setting on any of these brokers, since each of them may come to lead. Not capped by the number of
+     * replicas.
+     */
     public static int highest(Replicas brokers, String topic, ClusterImage image) {
         return brokers.stream()
                 .map(id -> Math.max(1, on(id, topic, image, () -> assumedSetting(id, image.knownBrokers()))))
@@ -56,7 +62,10 @@ public final class MinIsr {
                 .orElse(1);
     }
 
-    /** A broker that has not reported its setting since it started probably has that of the others. For a move, too low is the unsafe guess. */
+    /**
+     * A broker that has not reported its setting since it started probably has that of the others. For a move, too low
+     * is the unsafe guess.
+     */
     private static int assumedSetting(int brokerId, KnownBrokers known) {
         int reported = known.minIsr(brokerId);
         return reported != KnownBrokers.UNKNOWN_MIN_ISR

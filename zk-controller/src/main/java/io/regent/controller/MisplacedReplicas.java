@@ -16,15 +16,17 @@ import java.util.TreeMap;
 /**
  * Moves replicas of new partitions away from a controller-only node and from drained brokers. Pure.
  *
- * <p>UpdateMetadata names that node among the live brokers, as brokers look up their controller there. A Kafka broker that
- * creates a topic by itself (on a client's first use, or that of the offsets) may place replicas on any broker it knows.
+ * <p>UpdateMetadata names that node among the live brokers, as brokers look up their controller there. A Kafka broker
+ * that creates a topic by itself (on a client's first use, or that of the offsets) may place replicas on any broker it
+ * knows.
  *
  * @param controllerOnlyNode the active controller if it is a controller-only node
  */
 record MisplacedReplicas(OptionalInt controllerOnlyNode) {
 
     /**
-     * Changes the assignment of a partition that never had a leader. One that has a state is left alone, as it may have data.
+     * Changes the assignment of a partition that never had a leader. One that has a state is left alone, as it may have
+     * data.
      *
      * @param image has the live brokers
      */
@@ -61,7 +63,10 @@ record MisplacedReplicas(OptionalInt controllerOnlyNode) {
         }
     }
 
-    /** The live brokers without a replica, in the racks that have the fewest. As in {@link Placement}, racks count only if all have one. */
+    /**
+     * The live brokers without a replica, in the racks that have the fewest. As in {@link Placement}, racks count only
+     * if all have one.
+     */
     private static List<Integer> substitutes(Collection<BrokerRegistration> live, Replicas placed) {
         boolean hasRacks = live.stream().allMatch(broker -> broker.rack().isPresent());
         List<Optional<String>> usedRacks = live.stream()

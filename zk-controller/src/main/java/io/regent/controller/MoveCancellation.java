@@ -42,7 +42,10 @@ record MoveCancellation(ClusterImage now, PlanHead head, Reassigner reassigner) 
         return outcome.isOk() ? Optional.empty() : Optional.of(outcome.message());
     }
 
-    /** Healing never gives up a complete copy for a replica that is still offline, whatever {@code min.insync.replicas} allows. */
+    /**
+     * Healing never gives up a complete copy for a replica that is still offline, whatever {@code min.insync.replicas}
+     * allows.
+     */
     private Optional<String> whyNotRevert(PartitionId partition) {
         Assignment assignment = now.assignment(partition);
         if (head.origin() == PlanHead.Origin.HEALING

@@ -13,17 +13,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Counts the copies of a plan that are in progress, and decides whether one more may begin. Used by one thread, for one step. */
+/**
+ * Counts the copies of a plan that are in progress, and decides whether one more may begin. Used by one thread, for one
+ * step.
+ */
 final class MoveSlots {
 
     static final String WAITS_FOR_TURN = "it waits for its turn";
 
-    /** The most moves that are prepared or running in the whole cluster. It bounds the progress znode and the record of throttles. */
+    /**
+     * The most moves that are prepared or running in the whole cluster. It bounds the progress znode and the record of
+     * throttles.
+     */
     static final int MAX_ACTIVE = 1_000;
 
     /**
-     * The most topics that get new throttles in one step. Each change leaves a notification in ZooKeeper for 15 minutes, and the list of
-     * them must fit into one response.
+     * The most topics that get new throttles in one step. Each change leaves a notification in ZooKeeper for 15
+     * minutes, and the list of them must fit into one response.
      */
     static final int MAX_THROTTLED_TOPICS = 4;
 
@@ -56,7 +62,10 @@ final class MoveSlots {
         this.readings = readings;
     }
 
-    /** Whether the leader and the new replicas have a free slot. A leader that is idle may exceed the limit with one move. */
+    /**
+     * Whether the leader and the new replicas have a free slot. A leader that is idle may exceed the limit with one
+     * move.
+     */
     boolean hasTurn(Move move) {
         int copies = 0;
         for (int i = 0; i < move.to().size(); i++) {

@@ -141,7 +141,10 @@ public sealed interface MoveState {
                 && !assignment.target().stream().allMatch(id -> image.isReplicaOnline(id, partition));
     }
 
-    /** Why a running reassignment must not get this target: an added replica that is in sync may be what keeps the partition writable. */
+    /**
+     * Why a running reassignment must not get this target: an added replica that is in sync may be what keeps the
+     * partition writable.
+     */
     static Optional<String> dropsNeededCopy(PartitionId partition, Replicas target, ClusterImage image) {
         Assignment assignment = image.assignment(partition);
         Replicas isr = image.state(partition).isr();
@@ -154,7 +157,10 @@ public sealed interface MoveState {
                 : Optional.empty();
     }
 
-    /** Whether the znode of the topic or of the state cannot be parsed, so that the image does not show where a move stands. */
+    /**
+     * Whether the znode of the topic or of the state cannot be parsed, so that the image does not show where a move
+     * stands.
+     */
     static boolean isUnreadable(PartitionId partition, ClusterImage image) {
         return image.topic(partition.topic()).filter(TopicImage::isUnreadable).isPresent()
                 || image.state(partition).isUnreadable();
@@ -195,7 +201,10 @@ public sealed interface MoveState {
         return reason.<MoveState>map(Blocked::new).orElseGet(Ready::new);
     }
 
-    /** Why this move would weaken or stop {@code acks=all}. Brokers cap the minimum at the number of replicas, the added ones included. */
+    /**
+     * Why this move would weaken or stop {@code acks=all}. Brokers cap the minimum at the number of replicas, the added
+     * ones included.
+     */
     static Optional<String> violatesMinIsr(Replicas from, Replicas to, int minIsr) {
         if (to.size() < Math.min(minIsr, from.size())) {
             return Optional.of("it would have fewer replicas (" + to.size() + ") than min.insync.replicas (" + minIsr

@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /**
- * Decides a partition's state after brokers or replicas came or went: its leader if it needs another one, its ISR if members
- * are gone, and whether its reassignment is complete. Used by one thread, for one step, after the builder has the new brokers.
+ * Decides a partition's state after brokers or replicas came or went: its leader if it needs another one, its ISR if
+ * members are gone, and whether its reassignment is complete. Used by one thread, for one step, after the builder has
+ * the new brokers.
  */
 final class PartitionStateDecider {
 
@@ -82,7 +83,8 @@ final class PartitionStateDecider {
     }
 
     /**
-     * Whether {@link #decide} would certainly leave this partition as it is. A quick check that may return false negatives.
+     * Whether {@link #decide} would certainly leave this partition as it is. A quick check that may return false
+     * negatives.
      */
     boolean isSettled(TopicImage topic, int partition) {
         PartitionState state = topic.state(partition);

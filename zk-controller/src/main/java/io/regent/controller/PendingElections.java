@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The response to an unclean ElectLeaders that waits until the logs of its partitions are compared. Immutable and pure. */
+/**
+ * The response to an unclean ElectLeaders that waits until the logs of its partitions are compared. Immutable and pure.
+ */
 public final class PendingElections {
 
     private final SortedMap<PartitionId, Outcome> outcomes;

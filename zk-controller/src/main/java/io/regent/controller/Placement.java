@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Places the replicas of new partitions by Kafka's scheme. Leaders are assigned round-robin, and followers with a shift that
- * grows each round, so that a broker's partitions fail over to many others. Replicas are spread over all racks (KIP-36). Pure.
+ * Places the replicas of new partitions by Kafka's scheme. Leaders are assigned round-robin, and followers with a shift
+ * that grows each round, so that a broker's partitions fail over to many others. Replicas are spread over all racks
+ * (KIP-36). Pure.
  */
 final class Placement {
 

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Executes the plan that is stored in ZooKeeper, by ordinary reassignments. All that a step needs is in the image, so the next term
- * continues where this one ends. Pure.
+ * Executes the plan that is stored in ZooKeeper, by ordinary reassignments. All that a step needs is in the image, so
+ * the next term continues where this one ends. Pure.
  */
 record PlanExecutor(ControllerSettings settings, Term term) {
 

@@ -211,7 +211,10 @@ final class PlanStatusBuilder {
                 canEnd ? secondsLeft(left, rate) : OptionalLong.empty());
     }
 
-    /** By the measured rate; but the broker with most to receive is no faster than the limit, even when it is the only one left. */
+    /**
+     * By the measured rate; but the broker with most to receive is no faster than the limit, even when it is the only
+     * one left.
+     */
     private OptionalLong secondsLeft(long left, long measured) {
         long busiest = bytesLeft.toMap().values().stream()
                 .mapToLong(Long::longValue)

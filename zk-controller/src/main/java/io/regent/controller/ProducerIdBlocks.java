@@ -14,9 +14,10 @@ import java.util.OptionalInt;
 /**
  * Gives each broker that requests one a block of producer ids of its own (KIP-730). Pure.
  *
- * <p>A block counts as given when {@code /latest_producer_id_block} holds it, which is written from the version that was
- * known: if another controller writes it meanwhile, the term ends, and no two brokers share a block. A lost response wastes
- * a block, which is harmless. Ids that were given out are not given out again where the znode vanishes or falls back.
+ * <p>A block counts as given when {@code /latest_producer_id_block} holds it, which is written from the version that
+ * was known: if another controller writes it meanwhile, the term ends, and no two brokers share a block. A lost
+ * response wastes a block, which is harmless. Ids that were given out are not given out again where the znode vanishes
+ * or falls back.
  *
  * @param unregistered the active controller if it is a controller-only node; it needs producer ids for its own clients
  */
@@ -66,8 +67,8 @@ record ProducerIdBlocks(Term term, OptionalInt unregistered) {
     }
 
     /**
-     * The znode was read: another client may have written, repaired or deleted it. The read may predate this term's own write; if
-     * that write created the znode, it seems missing until it is read again.
+     * The znode was read: another client may have written, repaired or deleted it. The read may predate this term's own
+     * write; if that write created the znode, it seems missing until it is read again.
      */
     Decision observed(ClusterImage now, Event.ProducerIdsObserved event) {
         boolean isNews = !event.last().exists()

@@ -106,7 +106,9 @@ final class Reassigner {
         return current.isReassigning() && stored.hasSameIds(current.origin()) ? stored : current.origin();
     }
 
-    /** Stores the former orders that a cancellation or {@link #resume} could need, and drops all others. Called last. */
+    /**
+     * Stores the former orders that a cancellation or {@link #resume} could need, and drops all others. Called last.
+     */
     void finish() {
         SortedMap<PartitionId, Replicas> needed = new TreeMap<>();
         int bytes = 0;

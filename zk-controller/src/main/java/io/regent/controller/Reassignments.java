@@ -68,7 +68,10 @@ record Reassignments(ControllerSettings settings, Term term) {
         return builder.build();
     }
 
-    /** Starts the znode's reassignments that are not running yet. Invalid ones are logged, and dropped at the end of the step. */
+    /**
+     * Starts the znode's reassignments that are not running yet. Invalid ones are logged, and dropped at the end of the
+     * step.
+     */
     static void startRequested(DecisionBuilder builder, PartitionStateDecider decider, ClusterImage image) {
         if (image.requestedReassignments().isEmpty()) {
             return;

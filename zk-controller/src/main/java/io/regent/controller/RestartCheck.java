@@ -16,11 +16,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What would happen to partitions if some brokers stopped. Other brokers in maintenance count as stopped. A partition that these brokers do
- * not make worse is not listed. A running reassignment may end or be cancelled at any time, so both outcomes count too. Pure.
+ * What would happen to partitions if some brokers stopped. Other brokers in maintenance count as stopped. A partition
+ * that these brokers do not make worse is not listed. A running reassignment may end or be cancelled at any time, so
+ * both outcomes count too. Pure.
  *
- * @param atRisk would go offline or below {@code min.insync.replicas}, which waiting or stopping fewer brokers can avoid; sorted
- * @param neverSafe have too few replicas for any restart, and lose no more than by the restart of one replica of a healthy partition; sorted
+ * @param atRisk would go offline or below {@code min.insync.replicas}, which waiting or stopping fewer brokers can
+ *     avoid; sorted
+ * @param neverSafe have too few replicas for any restart, and lose no more than by the restart of one replica of a
+ *     healthy partition; sorted
  */
 public record RestartCheck(List<Risk> atRisk, List<Risk> neverSafe) {
 

@@ -12,8 +12,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * The registrations that no controller has handled yet, and which of them follow a crash. A broker that has stopped cleanly, or has only
- * registered again, has its whole log, so its restart changes no partition. Pure; used for one step.
+ * The registrations that no controller has handled yet, and which of them follow a crash. A broker that has stopped
+ * cleanly, or has only registered again, has its whole log, so its restart changes no partition. Pure; used for one
+ * step.
  */
 final class Restarts {
 

@@ -7,8 +7,8 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /**
- * The outcomes of {@link ElectionRules} in one step. A broker with many partitions has far fewer different lists of replicas, so most
- * partitions reuse the outcome of an earlier one. Used by one thread, for one image.
+ * The outcomes of {@link ElectionRules} in one step. A broker with many partitions has far fewer different lists of
+ * replicas, so most partitions reuse the outcome of an earlier one. Used by one thread, for one image.
  */
 final class RuleOutcomes {
     /** Bounds the memory of a step in which hardly any partitions are alike. */

@@ -14,14 +14,14 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Handles topics' znodes that were not written by this controller: older tools create and expand topics in this way, and
- * people delete them by hand. Pure.
+ * Handles topics' znodes that were not written by this controller: older tools create and expand topics in this way,
+ * and people delete them by hand. Pure.
  *
- * <p>Most of what is observed was written by this term, which may have decided more since. The image is never behind the
- * term's own writes. So a znode with the same topic id was written by another client only if its version is higher than the
- * image's. That a topic is gone, or has another id, counts only if the topic of the reading before is the one in the image. An
- * unknown topic whose name is still being deleted may be the deleted one, unless its id differs; the store sends it again
- * after the deletion. For a topic without an id, its provisional id is compared.
+ * <p>Most of what is observed was written by this term, which may have decided more since. The image is never behind
+ * the term's own writes. So a znode with the same topic id was written by another client only if its version is higher
+ * than the image's. That a topic is gone, or has another id, counts only if the topic of the reading before is the one
+ * in the image. An unknown topic whose name is still being deleted may be the deleted one, unless its id differs; the
+ * store sends it again after the deletion. For a topic without an id, its provisional id is compared.
  */
 record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas misplacement) {
 
@@ -48,7 +48,9 @@ record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas mi
     private enum Kind {
         /** Nothing: this term wrote it, it is older than what this term has decided, or the znode is invalid. */
         NONE,
-        /** There is a topic that the image does not have; also where its znode is invalid, so that it can be deleted. */
+        /**
+         * There is a topic that the image does not have; also where its znode is invalid, so that it can be deleted.
+         */
         CREATED,
         /** The topic's znode was written by another client. */
         REWRITTEN,
@@ -81,7 +83,9 @@ record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas mi
         return wasKnownOne ? Kind.REPLACED : Kind.NONE;
     }
 
-    /** Whether a topic that is not known may be the one that was deleted, as read before that: unless it has another id. */
+    /**
+     * Whether a topic that is not known may be the one that was deleted, as read before that: unless it has another id.
+     */
     private static boolean mayBeDeleted(ClusterImage now, TopicImage found) {
         if (!now.isBeingDeleted(found.name())) {
             return false;
@@ -139,8 +143,8 @@ record TopicChanges(ControllerSettings settings, Term term, MisplacedReplicas mi
     }
 
     /**
-     * What the topic is after another client wrote its znode: partitions are added; those that it has stay where they are,
-     * as in Kafka, and it keeps its id. Nothing is added while it is being deleted.
+     * What the topic is after another client wrote its znode: partitions are added; those that it has stay where they
+     * are, as in Kafka, and it keeps its id. Nothing is added while it is being deleted.
      */
     private static TopicImage merged(TopicImage known, ObservedTopic seen, boolean isBeingDeleted) {
         TopicImage found = seen.found().orElseThrow();

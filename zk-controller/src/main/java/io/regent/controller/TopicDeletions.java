@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
  * Deletes topics: a deletion is requested and marked, confirmed replica by replica, and completed after the last
  * confirmation. It waits for replicas on brokers that are offline, as in Kafka. Pure.
  *
- * <p>A completed deletion stays in the image until its marker is seen gone as well. So a late reading of the markers cannot
- * delete a new topic of the same name.
+ * <p>A completed deletion stays in the image until its marker is seen gone as well. So a late reading of the markers
+ * cannot delete a new topic of the same name.
  */
 record TopicDeletions(ControllerSettings settings, Term term) {
 
@@ -85,8 +85,8 @@ record TopicDeletions(ControllerSettings settings, Term term) {
     }
 
     /**
-     * The topic and its marker are deleted, but a marker is seen: the read is stale, or a client has created another. It is
-     * deleted again, if it is there, as the deletion would stay in the image otherwise.
+     * The topic and its marker are deleted, but a marker is seen: the read is stale, or a client has created another.
+     * It is deleted again, if it is there, as the deletion would stay in the image otherwise.
      */
     private static void sweep(DecisionBuilder builder, String name) {
         builder.edit().putDeletion(name, builder.image().deletions().get(name));
@@ -164,7 +164,10 @@ record TopicDeletions(ControllerSettings settings, Term term) {
         builder.edit().removeTopic(topic.name()).putDeletion(topic.name(), progress.done(topic.id()));
     }
 
-    /** Brokers went offline. A deletion completes if it waited only for replicas on them that a reassignment had removed. */
+    /**
+     * Brokers went offline. A deletion completes if it waited only for replicas on them that a reassignment had
+     * removed.
+     */
     static void brokersGone(DecisionBuilder builder, ClusterImage now) {
         now.deletions()
                 .forEach((name, progress) -> now.topic(name)
@@ -172,7 +175,9 @@ record TopicDeletions(ControllerSettings settings, Term term) {
                         .ifPresent(topic -> end(builder, topic, progress)));
     }
 
-    /** Whether the deletion of this topic, which must have begun, cannot end before a broker or a log directory returns. */
+    /**
+     * Whether the deletion of this topic, which must have begun, cannot end before a broker or a log directory returns.
+     */
     static boolean waitsForOfflineReplica(ClusterImage now, String name) {
         TopicDeletion progress = now.deletions().get(name);
         return now.topic(name).stream()

@@ -84,7 +84,10 @@ final class GivenCluster {
         }
     }
 
-    /** {@code broker 1 epoch=11 rack=a minIsr=2}; without {@code minIsr} its settings are not known. {@code writes-isr}: its protocol is below 2.7. */
+    /**
+     * {@code broker 1 epoch=11 rack=a minIsr=2}; without {@code minIsr} its settings are not known. {@code writes-isr}:
+     * its protocol is below 2.7.
+     */
     private void addBroker(Words words) {
         int id = Integer.parseInt(words.second());
         long epoch = words.number("epoch", 10 + id);

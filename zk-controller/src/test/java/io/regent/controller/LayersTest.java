@@ -14,8 +14,8 @@ import io.regent.testing.PackageOrder;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 
 /**
- * Dependencies inside this module have one direction: ZooKeeper, broker channels and failure detector depend on the loop, and
- * the loop on the core.
+ * Dependencies inside this module have one direction: ZooKeeper, broker channels and failure detector depend on the
+ * loop, and the loop on the core.
  */
 @AnalyzeClasses(packages = "io.regent.controller", importOptions = MainClasses.class)
 class LayersTest {

@@ -54,10 +54,11 @@ import java.util.stream.Stream;
  * Runs one scenario of a file: the initial cluster, then events, each with its expected results. After each event the
  * invariants must hold, and a new controller must load from ZooKeeper the same image that this one has.
  *
- * <p>After a {@code when} line, a partition's line checks the fields that it names, and {@code answer} the whole response to
- * a request. {@code write} lines list all writes to ZooKeeper in order, and {@code send} lines all requests to brokers;
- * without such lines they are not checked. {@code write nothing} and {@code send nothing} expect none. {@code query} lines list
- * the queries in the same way, and {@code known} the known brokers. {@code answer later} expects that the response waits.
+ * <p>After a {@code when} line, a partition's line checks the fields that it names, and {@code answer} the whole
+ * response to a request. {@code write} lines list all writes to ZooKeeper in order, and {@code send} lines all requests
+ * to brokers; without such lines they are not checked. {@code write nothing} and {@code send nothing} expect none.
+ * {@code query} lines list the queries in the same way, and {@code known} the known brokers. {@code answer later}
+ * expects that the response waits.
  *
  * <p>{@code when takeover} begins a new term from what ZooKeeper holds. Before it, {@code meanwhile} lines give states
  * that a controller of Apache Kafka wrote. An event with {@code commits=N} ends its term after N commits that write.
@@ -135,9 +136,7 @@ final class Scenario {
         }
     }
 
-    /**
-     * @param isOld whether ZooKeeper has newer data than the event
-     */
+    /** @param isOld whether ZooKeeper has newer data than the event */
     private void step(Event event, boolean isOld, int durableCommits) {
         if (event instanceof Event.DeletionsObserved observed) {
             observed.topics().forEach(zooKeeper::mark);
@@ -564,8 +563,9 @@ final class Scenario {
     }
 
     /**
-     * {@code 1:21} is a registration without a mark, unless the image has it with one. A Regent broker is {@code 1:21:unclean}, or
-     * {@code 1:21:11} after a clean stop in epoch 11. One with a protocol below 2.7 is {@code 1:21:writes-isr}.
+     * {@code 1:21} is a registration without a mark, unless the image has it with one. A Regent broker is
+     * {@code 1:21:unclean}, or {@code 1:21:11} after a clean stop in epoch 11. One with a protocol below 2.7 is
+     * {@code 1:21:writes-isr}.
      */
     private BrokerRegistration registration(String word) {
         String[] parts = word.split(":", 3);

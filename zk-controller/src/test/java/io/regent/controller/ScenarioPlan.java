@@ -28,10 +28,12 @@ import java.util.TreeSet;
 /**
  * The lines of a scenario that concern plans and marks.
  *
- * <p>{@code when plan orders-0=3,4 rate=1000 slots=1} stores a plan whose moves are numbered in the order of their partitions; each has 100
- * bytes. {@code when step} may have {@code shrunk=PARTITION lagging=BROKERS}, {@code stalled=PARTITION}, {@code room=BROKER,BYTES} and {@code unreadable}.
- * {@code plan running done=1 started=0} checks the phase, the counts and the moves in progress, and {@code says} looks for a reason in the status.
- * With {@code stuck=true} or {@code false} it also checks {@code awaited=BROKERS}, and whether there is a time left ({@code timed}).
+ * <p>{@code when plan orders-0=3,4 rate=1000 slots=1} stores a plan whose moves are numbered in the order of their
+ * partitions; each has 100 bytes. {@code when step} may have {@code shrunk=PARTITION lagging=BROKERS},
+ * {@code stalled=PARTITION}, {@code room=BROKER,BYTES} and {@code unreadable}. {@code plan running done=1 started=0}
+ * checks the phase, the counts and the moves in progress, and {@code says} looks for a reason in the status. With
+ * {@code stuck=true} or {@code false} it also checks {@code awaited=BROKERS}, and whether there is a time left
+ * ({@code timed}).
  */
 final class ScenarioPlan {
 

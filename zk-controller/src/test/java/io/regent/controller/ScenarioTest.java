@@ -11,7 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs every scenario of {@code src/test/resources/scenarios}; a file holds several, each under a line of {@code ==}. */
+/**
+ * Runs every scenario of {@code src/test/resources/scenarios}; a file holds several, each under a line of {@code ==}.
+ */
 class ScenarioTest {
 
     static List<Arguments> scenarios() throws IOException, URISyntaxException {

@@ -22,7 +22,10 @@ import org.apache.kafka.server.util.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts the {@link AdminEndpoint} if {@code regent.admin.listener} names an address. Used once, by the thread that starts the broker. */
+/**
+ * Starts the {@link AdminEndpoint} if {@code regent.admin.listener} names an address. Used once, by the thread that
+ * starts the broker.
+ */
 record AdminListener(BrokerConfig config, ShutdownStack parts, Scheduler scheduler) {
     private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
 

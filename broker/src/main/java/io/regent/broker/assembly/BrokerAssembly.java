@@ -117,8 +117,8 @@ import org.apache.kafka.server.util.KafkaScheduler;
 /**
  * Creates and starts the parts of a broker. Each step takes what it needs and returns what it makes.
  *
- * <p>Used once, by the thread that starts the broker. Each part is pushed on the {@link ShutdownStack} as it starts, so that a failed
- * start stops everything again.
+ * <p>Used once, by the thread that starts the broker. Each part is pushed on the {@link ShutdownStack} as it starts, so
+ * that a failed start stops everything again.
  */
 public final class BrokerAssembly {
     /** The service by which {@code BrokerServer} reaches this class. */
@@ -652,8 +652,8 @@ public final class BrokerAssembly {
     }
 
     /**
-     * Two parts that started early must stop early too. The controller resigns first, so that another node takes over at once. Then
-     * the listeners close, before the parts that requests need.
+     * Two parts that started early must stop early too. The controller resigns first, so that another node takes over
+     * at once. Then the listeners close, before the parts that requests need.
      */
     private void orderShutdown(Member self, RequestServer server, LocalControllerNode controller, Faults faults) {
         parts.moveToTop(server);

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies dynamic configuration to the listeners: opens and closes them, renews their stores, and keeps the registration current.
- * Thread-safe; its methods read files and bind ports.
+ * Applies dynamic configuration to the listeners: opens and closes them, renews their stores, and keeps the
+ * registration current. Thread-safe; its methods read files and bind ports.
  */
 final class DynamicListeners implements DynamicConfig.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicListeners.class);

@@ -12,7 +12,10 @@ import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.util.KafkaScheduler;
 
-/** Derives the settings of a broker's parts from its configuration, and updates them when a dynamic key changes. Stateless. */
+/**
+ * Derives the settings of a broker's parts from its configuration, and updates them when a dynamic key changes.
+ * Stateless.
+ */
 public final class PartSettings {
     private PartSettings() {}
 

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Derives the broker's {@link Availability} from its {@link DiskStalls}. It has a thread of its own, since a stall can hold all threads
- * of the scheduler.
+ * Derives the broker's {@link Availability} from its {@link DiskStalls}. It has a thread of its own, since a stall can
+ * hold all threads of the scheduler.
  */
 final class StallWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
@@ -80,8 +80,8 @@ final class StallWatch implements AutoCloseable {
     }
 
     /**
-     * Whether other brokers take over this one's partitions. Kafka's controller does not act on a verdict. A node that decides alone
-     * leaves no report, so its verdict is assumed a quarter of its timeout after it is due.
+     * Whether other brokers take over this one's partitions. Kafka's controller does not act on a verdict. A node that
+     * decides alone leaves no report, so its verdict is assumed a quarter of its timeout after it is due.
      */
     static boolean isReplaced(Standing standing, long stalledMs, long hangTimeoutMs) {
         boolean foundHanging = hangTimeoutMs > 0

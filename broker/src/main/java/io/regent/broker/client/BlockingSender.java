@@ -26,8 +26,8 @@ import org.apache.kafka.common.utils.Time;
  * supports. All other senders are built on it. A request on a busy connection takes one write, one wait and one read.
  *
  * <p>One thread owns it; any thread may call {@link #wakeup}, so that a wait checks its {@link Interruption}. It keeps
- * one connection per broker and never retries: after a failure the next request connects again. After a failure of
- * TLS or the login, requests fail at once for a back-off.
+ * one connection per broker and never retries: after a failure the next request connects again. After a failure of TLS
+ * or the login, requests fail at once for a back-off.
  */
 public final class BlockingSender implements AutoCloseable {
     /** A connection that was idle for this long is checked before a request, since the broker may have closed it. */

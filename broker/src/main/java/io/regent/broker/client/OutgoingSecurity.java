@@ -17,9 +17,9 @@ import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 
 /**
- * How this node connects to brokers: a listener, its security protocol, the stores, the login and the timeouts. A node has
- * one instance for the inter-broker listener and another for the control plane listener, if any. All its connections
- * share them. Any thread.
+ * How this node connects to brokers: a listener, its security protocol, the stores, the login and the timeouts. A node
+ * has one instance for the inter-broker listener and another for the control plane listener, if any. All its
+ * connections share them. Any thread.
  */
 public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable {
     private final ListenerName listener;
@@ -154,7 +154,8 @@ public final class OutgoingSecurity implements ConnectionSecurity, AutoCloseable
     }
 
     /**
-     * Reads the key store and the trust store again, if their keys or files have changed. Open connections are not affected.
+     * Reads the key store and the trust store again, if their keys or files have changed. Open connections are not
+     * affected.
      *
      * @param current the configuration with its dynamic values
      * @throws org.apache.kafka.common.KafkaException if the new stores cannot be used; the old ones then stay

@@ -7,8 +7,8 @@ import org.apache.kafka.common.utils.ByteBufferUnmapper;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The memory that responses are read into, and that their records stay in. A response is valid until the next call of any method. One
- * thread at a time.
+ * The memory that responses are read into, and that their records stay in. A response is valid until the next call of
+ * any method. One thread at a time.
  *
  * <p>It grows with the bytes that arrive, not with the size that the peer announces.
  */

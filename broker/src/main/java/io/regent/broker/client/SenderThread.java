@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the requests of an {@link AsyncSender} to one broker, one at a time. Any thread may send, until {@link #stop} is
- * called.
+ * Sends the requests of an {@link AsyncSender} to one broker, one at a time. Any thread may send, until {@link #stop}
+ * is called.
  */
 final class SenderThread {
     private static final Logger LOG = LoggerFactory.getLogger(SenderThread.class);

@@ -110,7 +110,10 @@ final class SocketLink implements Link {
         return new TlsLink(key, engine, waiter);
     }
 
-    /** Whether the peer has neither closed the connection nor sent anything. If not, the connection cannot be used any more. */
+    /**
+     * Whether the peer has neither closed the connection nor sent anything. If not, the connection cannot be used any
+     * more.
+     */
     boolean isQuiet() {
         try {
             return readNow(ByteBuffer.allocate(1)) == 0;

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Senders that are logged in to other brokers before anybody needs them. After a failover a follower may need
- * its first connection to the new leader, and the first write with acks=all waits for that connection.
+ * Senders that are logged in to other brokers before anybody needs them. After a failover a follower may need its first
+ * connection to the new leader, and the first write with acks=all waits for that connection.
  *
  * <p>One thread of its own keeps the senders connected. Any thread may take a sender, and then owns it.
  */

@@ -16,7 +16,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 
-/** Waits for the sockets of one sender, within the limits of its present request. Other threads may only call {@link #wakeup}. */
+/**
+ * Waits for the sockets of one sender, within the limits of its present request. Other threads may only call
+ * {@link #wakeup}.
+ */
 final class Waiter implements AutoCloseable {
     /**
      * How long a connection may be silent before its host's name is looked up again. A host that vanishes closes no

@@ -8,8 +8,8 @@ import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.apache.kafka.server.metrics.LinuxIoMetricsCollector;
 
 /**
- * The metrics of a broker as a whole: its state, its cluster, its ZooKeeper session and what it reads from and writes to disks,
- * under Kafka's names.
+ * The metrics of a broker as a whole: its state, its cluster, its ZooKeeper session and what it reads from and writes
+ * to disks, under Kafka's names.
  *
  * <p>Thread-safe.
  */

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
 /**
- * Whether this node can use ZooKeeper, for its page and as a gauge. A ZooKeeper that has lost the cluster's data counts as
- * unreachable. Thread-safe.
+ * Whether this node can use ZooKeeper, for its page and as a gauge. A ZooKeeper that has lost the cluster's data counts
+ * as unreachable. Thread-safe.
  */
 public final class ZooKeeperReachability implements ZkSession.Listener, AutoCloseable {
     private static final String GAUGE = "ZooKeeperReachable";

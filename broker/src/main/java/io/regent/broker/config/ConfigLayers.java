@@ -6,8 +6,8 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.server.config.QuotaConfigs;
 
 /**
- * A broker's current configuration: server.properties, overridden by dynamic values for all brokers, overridden by those for this
- * broker (KIP-226). Immutable.
+ * A broker's current configuration: server.properties, overridden by dynamic values for all brokers, overridden by
+ * those for this broker (KIP-226). Immutable.
  *
  * @param fixed server.properties
  * @param ofCluster dynamic values for all brokers

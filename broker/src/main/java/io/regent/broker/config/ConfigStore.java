@@ -9,20 +9,24 @@ import java.util.function.UnaryOperator;
 /**
  * Stores the cluster's dynamic configuration of topics, brokers, users, clients and addresses.
  *
- * <p>Thread-safe; no call blocks. Names are as in {@link io.regent.metadata.znode.ConfigZnode}. Futures fail
- * with Kafka's ApiExceptions; code that depends on them must not block the thread on which they complete.
+ * <p>Thread-safe; no call blocks. Names are as in {@link io.regent.metadata.znode.ConfigZnode}. Futures fail with
+ * Kafka's ApiExceptions; code that depends on them must not block the thread on which they complete.
  */
 public interface ConfigStore {
     /** The overrides by key; empty for an unknown entity. */
     CompletableFuture<Map<String, String>> read(EntityType type, String name);
 
-    /** All entities of a type with their overrides. For users this includes their clients, as {@code USER/clients/CLIENT}. */
+    /**
+     * All entities of a type with their overrides. For users this includes their clients, as
+     * {@code USER/clients/CLIENT}.
+     */
     CompletableFuture<SortedMap<String, Map<String, String>>> all(EntityType type);
 
     /**
      * Replaces the overrides by the result of {@code change}, and notifies all brokers.
      *
-     * @param change must be idempotent, as it may be called several times. An exception that it throws cancels the change
+     * @param change must be idempotent, as it may be called several times. An exception that it throws cancels the
+     *     change
      * @return the new overrides
      */
     CompletableFuture<Map<String, String>> change(

@@ -49,7 +49,9 @@ public final class DynamicConfig {
     private final List<Reconfigurable> plugins = new CopyOnWriteArrayList<>();
     private volatile ConfigLayers layers;
 
-    /** Creates the broker's configuration with other values for some keys. Throws ConfigException if they are invalid. */
+    /**
+     * Creates the broker's configuration with other values for some keys. Throws ConfigException if they are invalid.
+     */
     @FunctionalInterface
     public interface Alteration {
         AbstractConfig with(Map<String, String> altered);
@@ -178,8 +180,8 @@ public final class DynamicConfig {
     }
 
     /**
-     * Applies the stored values, whose passwords are encrypted. Invalid ones are logged and left out. If the combination is invalid, the configuration does not
-     * change.
+     * Applies the stored values, whose passwords are encrypted. Invalid ones are logged and left out. If the
+     * combination is invalid, the configuration does not change.
      */
     public synchronized void update(Map<String, String> ofCluster, Map<String, String> ofBroker) {
         ConfigLayers before = layers;

@@ -37,7 +37,9 @@ public final class DynamicKeys {
     /** Keys that exist at run time only, with their types and limits. */
     private static final ConfigDef THROTTLES = QuotaConfigs.brokerQuotaConfigs();
 
-    /** The keys that {@link DynamicConfig}'s listeners apply at once. Recovery threads are applied at the next start. */
+    /**
+     * The keys that {@link DynamicConfig}'s listeners apply at once. Recovery threads are applied at the next start.
+     */
     static final Set<String> APPLIED = Stream.of(
                     topicDefaults(),
                     Stream.of(
@@ -134,7 +136,10 @@ public final class DynamicKeys {
         return LISTENERS.contains(key) || SECURITY.matcher(key).matches();
     }
 
-    /** Why the key cannot be changed at run time, for one broker or for all; empty if it can, or if it has no definition. */
+    /**
+     * Why the key cannot be changed at run time, for one broker or for all; empty if it can, or if it has no
+     * definition.
+     */
     public Optional<String> refusal(String key, boolean perBroker) {
         Optional<ListenerKey> ofListener = ListenerKey.parse(key);
         if (APPLIED.contains(key)
@@ -182,7 +187,10 @@ public final class DynamicKeys {
         return Optional.ofNullable(throttle != null ? throttle : definitions.get(ListenerKey.baseOf(key)));
     }
 
-    /** @throws ConfigException if the value has the wrong type, is out of range, has a variable, or is a JAAS entry that is not allowed */
+    /**
+     * @throws ConfigException if the value has the wrong type, is out of range, has a variable, or is a JAAS entry that
+     *     is not allowed
+     */
     public void checkValue(String key, String value) {
         // Variables are refused, or a client could use DescribeConfigs to read whatever the providers of
         // server.properties can read.
@@ -205,9 +213,7 @@ public final class DynamicKeys {
         }
     }
 
-    /**
-     * The key and its synonyms in other units, by precedence, such as milliseconds, minutes and hours of retention.
-     */
+    /** The key and its synonyms in other units, by precedence, such as milliseconds, minutes and hours of retention. */
     public static List<String> synonyms(String key) {
         if (ListenerKey.parse(key).isPresent()) {
             return List.of(key, ListenerKey.baseOf(key));

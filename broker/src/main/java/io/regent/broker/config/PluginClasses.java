@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the classes that a configuration names as plug-ins. Kafka defines some of these keys as strings and others as classes;
- * both work here.
+ * Loads the classes that a configuration names as plug-ins. Kafka defines some of these keys as strings and others as
+ * classes; both work here.
  *
  * <p>Stateless; any thread.
  */
@@ -107,7 +107,10 @@ public final class PluginClasses {
         return key + "=" + name + " cannot be used: " + Throwables.getRootCause(thrown);
     }
 
-    /** Whether a key without a definition may be meant for a plug-in. Third-party plug-ins do not declare the keys that they read. */
+    /**
+     * Whether a key without a definition may be meant for a plug-in. Third-party plug-ins do not declare the keys that
+     * they read.
+     */
     public static boolean mayRead(String key, AbstractConfig config) {
         Set<String> plugins = keys();
         Stream<String> ofBroker = plugins.stream().flatMap(plugin -> named(config, plugin).stream());
@@ -162,8 +165,8 @@ public final class PluginClasses {
     }
 
     /**
-     * Creates and configures the plug-ins that a key names. One that cannot be created is logged and left out: a broker works without
-     * its reporters, and its file may be from a machine with more classes.
+     * Creates and configures the plug-ins that a key names. One that cannot be created is logged and left out: a broker
+     * works without its reporters, and its file may be from a machine with more classes.
      */
     public static <T extends Configurable> List<T> all(AbstractConfig config, String key, Class<T> kind) {
         List<T> made = new ArrayList<>();

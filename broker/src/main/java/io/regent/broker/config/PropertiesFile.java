@@ -148,7 +148,9 @@ public record PropertiesFile(Map<String, String> values, List<String> warnings) 
         return file + ", line " + line.number() + ": ";
     }
 
-    /** A refusal of these values, and a line for each warning: a file that looks right in an editor may be the cause. */
+    /**
+     * A refusal of these values, and a line for each warning: a file that looks right in an editor may be the cause.
+     */
     public String withWarnings(String refusal) {
         return Stream.concat(Stream.of(refusal), warnings.stream()).collect(Collectors.joining("\n  "));
     }

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds where Java reads an entry of a properties file differently from what its author probably meant. No message quotes a value,
- * since any key of a plug-in may hold a secret. Used once, by one thread.
+ * Finds where Java reads an entry of a properties file differently from what its author probably meant. No message
+ * quotes a value, since any key of a plug-in may hold a secret. Used once, by one thread.
  */
 final class PropertySurprises {
 

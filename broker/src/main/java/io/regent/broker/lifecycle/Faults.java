@@ -8,7 +8,10 @@ public interface Faults {
     /** Ends a hang. Does nothing if the broker is not hanging. */
     void resume();
 
-    /** Ends a hang, and leaves connections, ZooKeeper and logs as a crash would. The parts must still be closed; they do no IO then. */
+    /**
+     * Ends a hang, and leaves connections, ZooKeeper and logs as a crash would. The parts must still be closed; they do
+     * no IO then.
+     */
     void cutOff();
 
     boolean isCutOff();

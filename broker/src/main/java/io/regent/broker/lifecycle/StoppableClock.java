@@ -5,7 +5,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * The system's clock, which can be stopped: every thread that reads it then blocks until it runs again, so that a whole broker hangs.
+ * The system's clock, which can be stopped: every thread that reads it then blocks until it runs again, so that a whole
+ * broker hangs.
  *
  * <p>Thread-safe. A thread that is interrupted waits no longer.
  */

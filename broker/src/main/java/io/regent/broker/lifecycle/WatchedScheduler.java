@@ -5,8 +5,8 @@ import java.util.concurrent.ScheduledFuture;
 import org.apache.kafka.server.util.KafkaScheduler;
 
 /**
- * Kafka's scheduler, with all periodic tasks watched. It logs what a task throws and repeats the task; but when there is no memory
- * for logging, the task silently never runs again. Thread-safe.
+ * Kafka's scheduler, with all periodic tasks watched. It logs what a task throws and repeats the task; but when there
+ * is no memory for logging, the task silently never runs again. Thread-safe.
  */
 public final class WatchedScheduler extends KafkaScheduler {
     private final EssentialThreads essential = EssentialThreads.current();

@@ -14,11 +14,14 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <p>A client requests metadata at the moment when its connection to a leader breaks. An immediate response still names
  * the old leader, and a Java client then backs off, longer each time (KIP-580). A response a moment later names the new
- * one. The price: later responses on the same connection, which are sent in order, are delayed as well, by {@link
- * #MAX_DELAY_MS} at most. Any thread may call it; none is blocked.
+ * one. The price: later responses on the same connection, which are sent in order, are delayed as well, by
+ * {@link #MAX_DELAY_MS} at most. Any thread may call it; none is blocked.
  */
 public final class SuspectLeaders {
-    /** Longer than the election of new leaders takes, even after one of ZooKeeper's. After that a client is better served by another broker. */
+    /**
+     * Longer than the election of new leaders takes, even after one of ZooKeeper's. After that a client is better
+     * served by another broker.
+     */
     static final long MAX_DELAY_MS = 2_000;
 
     /** How often it checks whether a suspect is alive after all, which no UpdateMetadata reports. */
@@ -76,7 +79,9 @@ public final class SuspectLeaders {
                 .anyMatch(partition -> suspect.test(partition.leader()) || awaitsSuccessor(now, partition));
     }
 
-    /** The controller announces a death before the new leaders, which can follow much later in a large or slow cluster. */
+    /**
+     * The controller announces a death before the new leaders, which can follow much later in a large or slow cluster.
+     */
     private static boolean awaitsSuccessor(MetadataSnapshot now, PartitionMetadata partition) {
         return now.broker(partition.leader()).isEmpty()
                 && partition.isr().stream().anyMatch(id -> now.broker(id).isPresent());

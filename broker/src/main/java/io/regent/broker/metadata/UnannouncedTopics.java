@@ -11,10 +11,12 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Topics that exist, but that no controller has announced to this broker since its start. If it responded that they do not exist, a client could mistake a topic with records for an empty one.
+ * Topics that exist, but that no controller has announced to this broker since its start. If it responded that they do
+ * not exist, a client could mistake a topic with records for an empty one.
  *
- * <p>The topics that ZooKeeper had at the start are expected until a controller has announced them, for {@link
- * #EXPECTED_MS} at most: one whose znode cannot be read is never announced. Any thread may call it; none is blocked.
+ * <p>The topics that ZooKeeper had at the start are expected until a controller has announced them, for
+ * {@link #EXPECTED_MS} at most: one whose znode cannot be read is never announced. Any thread may call it; none is
+ * blocked.
  */
 public final class UnannouncedTopics {
     /** How long a response is delayed. Later ones on its connection, which are sent in order, are delayed as well. */
@@ -68,7 +70,10 @@ public final class UnannouncedTopics {
         return unannounced.isEmpty() || !isArriving();
     }
 
-    /** Whether announcements may be outstanding. The time counts from the first one, since a cluster may be without a controller for any time. */
+    /**
+     * Whether announcements may be outstanding. The time counts from the first one, since a cluster may be without a
+     * controller for any time.
+     */
     public boolean isArriving() {
         return firstUpdateNanos.stream()
                 .allMatch(first -> nowNanos.getAsLong() - first < TimeUnit.MILLISECONDS.toNanos(EXPECTED_MS));

@@ -13,7 +13,8 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 /**
- * The meters and histograms of one type of beans, in Kafka's registry. One periodic task serves them all. Any thread may call it.
+ * The meters and histograms of one type of beans, in Kafka's registry. One periodic task serves them all. Any thread
+ * may call it.
  *
  * <p>Brokers in one JVM share a metric of the same name, as they do with Yammer's own.
  */

@@ -4,7 +4,10 @@ import com.yammer.metrics.core.OpenMeter;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** A meter whose mark only adds to a counter. The count is exact; the moving averages follow with each tick. Any thread may mark it. */
+/**
+ * A meter whose mark only adds to a counter. The count is exact; the moving averages follow with each tick. Any thread
+ * may mark it.
+ */
 final class CountingMeter extends OpenMeter {
     private static final long TICK_NS = TimeUnit.SECONDS.toNanos(CheapMetrics.TICK_SECONDS);
 
@@ -30,7 +33,9 @@ final class CountingMeter extends OpenMeter {
         return marked.sum();
     }
 
-    /** The first interval sets all averages, so it must not be a short one, and is scaled to the length of the others. */
+    /**
+     * The first interval sets all averages, so it must not be a short one, and is scaled to the length of the others.
+     */
     void onTick(long nowNs) {
         long intervalNs = started ? TICK_NS : nowNs - createdNs;
         if (intervalNs < TICK_NS) {

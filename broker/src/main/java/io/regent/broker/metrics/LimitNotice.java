@@ -2,7 +2,10 @@ package io.regent.broker.metrics;
 
 import com.google.common.util.concurrent.RateLimiter;
 
-/** Decides when to log that a limit is reached: the first time, and then at most every five minutes. Any thread may call it. */
+/**
+ * Decides when to log that a limit is reached: the first time, and then at most every five minutes. Any thread may call
+ * it.
+ */
 public final class LimitNotice {
     private static final double INTERVAL_SECONDS = 300;
 

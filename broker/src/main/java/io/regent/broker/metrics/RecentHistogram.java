@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A histogram whose update reads no clock and allocates nothing. Count, sum, extremes, mean and deviation are exact. The percentiles come
- * from a sample in which a value's chance falls with its age, as in Yammer's biased histogram: it stands for about five minutes, or for
- * the latest thousand values if there are few. Any thread may call it.
+ * A histogram whose update reads no clock and allocates nothing. Count, sum, extremes, mean and deviation are exact.
+ * The percentiles come from a sample in which a value's chance falls with its age, as in Yammer's biased histogram: it
+ * stands for about five minutes, or for the latest thousand values if there are few. Any thread may call it.
  */
 final class RecentHistogram extends OpenHistogram {
     /** Yammer's size and decay. */
@@ -18,7 +18,10 @@ final class RecentHistogram extends OpenHistogram {
 
     private final long[] sample = new long[SAMPLE_SIZE];
 
-    /** How many values the sample stands for, each counted less as it ages. A new value takes each place with a chance of one in this. */
+    /**
+     * How many values the sample stands for, each counted less as it ages. A new value takes each place with a chance
+     * of one in this.
+     */
     private long weight;
 
     private long count;

@@ -30,7 +30,10 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     /** Accepting fails when file descriptors run out, and would fail again at once. */
     private static final int PAUSE_AFTER_FAILURE_MS = 1_000;
 
-    /** How long a connection beyond max.connections.per.ip stays open, so that a client without a back-off does not spin. */
+    /**
+     * How long a connection beyond max.connections.per.ip stays open, so that a client without a back-off does not
+     * spin.
+     */
     private static final int HOLD_REFUSED_MS = 100;
 
     /** The limit on held connections, each of which takes a file descriptor. Further connections are closed at once. */

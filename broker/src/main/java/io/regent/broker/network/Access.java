@@ -37,7 +37,10 @@ public final class Access {
         this.audited = audited;
     }
 
-    /** For checks whose denial refuses nothing that the client asked for, such as the filter of a listing. Their denials are not audited. */
+    /**
+     * For checks whose denial refuses nothing that the client asked for, such as the filter of a listing. Their denials
+     * are not audited.
+     */
     public Access unaudited() {
         return new Access(authorizer, context, false);
     }
@@ -69,8 +72,8 @@ public final class Access {
     }
 
     /**
-     * Those of the names on which the operation is allowed, in their order. The authorizer is called once. With an authorizer, a null name
-     * is never allowed.
+     * Those of the names on which the operation is allowed, in their order. The authorizer is called once. With an
+     * authorizer, a null name is never allowed.
      */
     public Set<String> allowed(AclOperation operation, ResourceType type, Collection<String> names) {
         Set<String> distinct = new LinkedHashSet<>(names);

@@ -5,16 +5,19 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * How far a broker serves requests, by the state of its disks. A stall can hold all handler threads, so the connections apply this on
- * their own threads.
+ * How far a broker serves requests, by the state of its disks. A stall can hold all handler threads, so the connections
+ * apply this on their own threads.
  */
 public enum Availability {
     FULL,
-    /** A disk has stalled. Heartbeats wait, so that the other nodes find this broker silent. Everything else is served. */
+    /**
+     * A disk has stalled. Heartbeats wait, so that the other nodes find this broker silent. Everything else is served.
+     */
     SILENT,
     /**
-     * Other brokers take over the partitions that can move. Clients whose requests wait are disconnected, and so are those that ask for
-     * leaders, which this broker may not learn. Both then ask another broker. The partitions that cannot move are still served.
+     * Other brokers take over the partitions that can move. Clients whose requests wait are disconnected, and so are
+     * those that ask for leaders, which this broker may not learn. Both then ask another broker. The partitions that
+     * cannot move are still served.
      */
     REPLACED;
 

@@ -7,12 +7,15 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** Decides, once for each login, whether a connection may be a broker's. Only then can its requests use what is reserved for brokers. */
+/**
+ * Decides, once for each login, whether a connection may be a broker's. Only then can its requests use what is reserved
+ * for brokers.
+ */
 record BrokerLogins(ListenerSecurity listener, Optional<Authorizer> authorizer) {
 
     /**
-     * Every listener counts, since brokers use different ones while the inter-broker listener is switched. Without an authorizer, any
-     * client of the inter-broker listener may send a controller's requests anyway.
+     * Every listener counts, since brokers use different ones while the inter-broker listener is switched. Without an
+     * authorizer, any client of the inter-broker listener may send a controller's requests anyway.
      */
     boolean includes(AuthorizableRequestContext login) {
         if (authorizer.isPresent()) {

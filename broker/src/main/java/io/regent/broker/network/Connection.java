@@ -105,7 +105,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     /** How often a heartbeat that is held back checks whether the stall is over. */
     private static final int HOLD_HEARTBEAT_MS = 50;
 
-    /** How long a client waits for a broker that has been replaced. A request that needs no stalled disk takes far less. */
+    /**
+     * How long a client waits for a broker that has been replaced. A request that needs no stalled disk takes far less.
+     */
     private static final long MAX_WAIT_WHILE_REPLACED_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final long openedNs = System.nanoTime();
@@ -367,7 +369,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         readAheadBytes = bytes;
     }
 
-    /** Reports the memory that is held only because the peer has not sent the rest of a request, or not read a response. */
+    /**
+     * Reports the memory that is held only because the peer has not sent the rest of a request, or not read a response.
+     */
     private void countTransfer() {
         long bytes = assembler.bufferedBytes();
         if (exchanges.completedHead() != null) {
@@ -425,7 +429,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         return true;
     }
 
-    /** A peer that gets no response replaces its connection regularly, so a connection that it has closed must not stay. */
+    /**
+     * A peer that gets no response replaces its connection regularly, so a connection that it has closed must not stay.
+     */
     private void holdHeartbeat() {
         if (inputEnded) {
             close();
@@ -440,7 +446,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         decodeUnread();
     }
 
-    /** Closes a client's connection if a request waits for a thread, a lock, memory or the disk. Any thread may call it. */
+    /**
+     * Closes a client's connection if a request waits for a thread, a lock, memory or the disk. Any thread may call it.
+     */
     void abandonIfWaiting() {
         if (!isOfBroker() && loop != null) {
             laterOnEventLoop(() -> {

@@ -10,7 +10,10 @@ import org.apache.kafka.common.metrics.Sensor;
 import org.apache.kafka.common.metrics.stats.Meter;
 import org.apache.kafka.common.network.ListenerName;
 
-/** The connections of one listener, under Kafka's names. Kafka has them for each network thread, and dashboards add those up. */
+/**
+ * The connections of one listener, under Kafka's names. Kafka has them for each network thread, and dashboards add
+ * those up.
+ */
 record ConnectionMetrics(Sensor created, Sensor closed) {
     static ConnectionMetrics register(Metrics metrics, ListenerName listener, IntSupplier open) {
         metrics.addMetric(name("connection-count", listener), (Measurable) (config, nowMs) -> open.getAsInt());

@@ -7,7 +7,8 @@ import java.util.Map;
 import org.apache.kafka.common.network.ListenerName;
 
 /**
- * Counts connections against {@code max.connections}, of the broker and of each listener, and {@code max.connections.per.ip}.
+ * Counts connections against {@code max.connections}, of the broker and of each listener, and
+ * {@code max.connections.per.ip}.
  *
  * <p>Any thread may call it. It closes no connection itself. If there are several listeners, the inter-broker listener
  * is exempt from the broker's {@code max.connections}: a client that leaks connections must not stop replication.

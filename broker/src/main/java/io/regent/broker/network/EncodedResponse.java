@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A response as it is sent. The thread that has the response encodes it: that keeps the work off the event loop, and frees the
- * response's objects, which take several times its bytes.
+ * A response as it is sent. The thread that has the response encodes it: that keeps the work off the event loop, and
+ * frees the response's objects, which take several times its bytes.
  *
  * @param errorCounts by the error constants of Kafka 3.9 or of Kafka 4
  * @param heldBytes about how much memory it takes while the peer does not read; records in files take none
@@ -33,7 +33,10 @@ import org.slf4j.LoggerFactory;
 record EncodedResponse(Send send, Map<? extends Enum<?>, Integer> errorCounts, long heldBytes) {
     private static final Logger LOG = LoggerFactory.getLogger(EncodedResponse.class);
 
-    /** The objects that stand for one partition's records in a file: the slice, its send, and that of the bytes before it. */
+    /**
+     * The objects that stand for one partition's records in a file: the slice, its send, and that of the bytes before
+     * it.
+     */
     private static final int SLICE_BYTES = 300;
 
     static EncodedResponse of(RequestContext request, AbstractResponse response) {
@@ -58,7 +61,10 @@ record EncodedResponse(Send send, Map<? extends Enum<?>, Integer> errorCounts, l
         }
     }
 
-    /** A few records are copied at once. More stay in their logs until the socket takes them; this thread only waits for the disk. */
+    /**
+     * A few records are copied at once. More stay in their logs until the socket takes them; this thread only waits for
+     * the disk.
+     */
     private static EncodedResponse ofFetch(RequestContext request, FetchResponse response) {
         boolean encrypted = SecuritySettings.hasTls(request.securityProtocol);
         int partitions = 0;

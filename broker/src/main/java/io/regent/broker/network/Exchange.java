@@ -112,8 +112,8 @@ final class Exchange implements Request.Responder {
     }
 
     /**
-     * The thread that completes a waiting request may be handling a follower's fetch or a controller's request, which must not wait for
-     * a quota callback. A waiting Fetch is completed on its own {@link #executor}.
+     * The thread that completes a waiting request may be handling a follower's fetch or a controller's request, which
+     * must not wait for a quota callback. A waiting Fetch is completed on its own {@link #executor}.
      */
     private boolean wouldLendThreadToPlugin() {
         return limits().hasPlugin()

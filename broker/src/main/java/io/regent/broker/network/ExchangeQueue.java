@@ -6,9 +6,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * The requests of one connection whose responses are not written yet, oldest first; decides which may be handled next.
  *
- * <p>Confined to the connection's event loop. Kafka's protocol promises that the requests of a connection are
- * processed one after another. Only consecutive Produce requests overlap here: once its handler has returned, along with any continuation,
- * a Produce has appended its records and only waits for replication.
+ * <p>Confined to the connection's event loop. Kafka's protocol promises that the requests of a connection are processed
+ * one after another. Only consecutive Produce requests overlap here: once its handler has returned, along with any
+ * continuation, a Produce has appended its records and only waits for replication.
  */
 final class ExchangeQueue {
     /** Twice what an idempotent producer has in flight (five). */
@@ -91,7 +91,9 @@ final class ExchangeQueue {
         unhandledBytes = 0;
     }
 
-    /** The request that may be handled now; null when there is none, or an earlier one is in progress or was refused. */
+    /**
+     * The request that may be handled now; null when there is none, or an earlier one is in progress or was refused.
+     */
     Exchange nextToHandle() {
         boolean pendingBefore = false;
         for (Exchange exchange : exchanges) {

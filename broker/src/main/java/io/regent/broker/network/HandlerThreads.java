@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The handler threads of one {@link RequestDispatcher}. They exist only while they are needed. If all of them are stuck in requests for
- * logs, as on a stalled disk, more are added until that ends, so that requests for other disks are still handled. Any thread may call it.
+ * The handler threads of one {@link RequestDispatcher}. They exist only while they are needed. If all of them are stuck
+ * in requests for logs, as on a stalled disk, more are added until that ends, so that requests for other disks are
+ * still handled. Any thread may call it.
  */
 final class HandlerThreads {
     private static final Logger LOG = LoggerFactory.getLogger(HandlerThreads.class);
@@ -26,7 +27,9 @@ final class HandlerThreads {
     /** The threads count as stuck if none has finished a task for this long. */
     private static final long STUCK_MS = 100;
 
-    /** Each stalled connection holds one thread. With more of them, the memory for requests is the next limit anyway. */
+    /**
+     * Each stalled connection holds one thread. With more of them, the memory for requests is the next limit anyway.
+     */
     static final int MAX_ADDED_THREADS = 256;
 
     private final ThreadPoolExecutor threads;
@@ -122,8 +125,8 @@ final class HandlerThreads {
     }
 
     /**
-     * Takes no more tasks, and returns those that have not begun. It interrupts no thread: an interrupt closes the file channel of a
-     * thread that reads or writes a log.
+     * Takes no more tasks, and returns those that have not begun. It interrupts no thread: an interrupt closes the file
+     * channel of a thread that reads or writes a log.
      */
     List<Runnable> stop() {
         List<Runnable> dropped = new ArrayList<>();

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
 /**
- * Shows how much of their time the request handlers and the network threads are idle, between 0 and 1, under Kafka's names.
+ * Shows how much of their time the request handlers and the network threads are idle, between 0 and 1, under Kafka's
+ * names.
  *
  * <p>{@link #measure} is called about once a second by one thread; the rest by any.
  */
@@ -39,7 +40,10 @@ final class IdleMetrics implements AutoCloseable {
             this.thread = thread;
         }
 
-        /** The busy time since the last call. Processor time omits waits for a disk, and the loop's figure omits reads of sockets. */
+        /**
+         * The busy time since the last call. Processor time omits waits for a disk, and the loop's figure omits reads
+         * of sockets.
+         */
         long takeBusyNs() {
             long cpuBeforeNs = cpuNs;
             long workBeforeNs = workNs;

@@ -16,7 +16,8 @@ import org.apache.kafka.network.SocketServerConfigs;
  *
  * @param endpoint the address to bind to; an empty host means all interfaces, port 0 any free port
  * @param interBroker whether brokers or the controller connect here
- * @param reserved whether only they connect here, as clients have another listener; broker-wide limits then do not apply
+ * @param reserved whether only they connect here, as clients have another listener; broker-wide limits then do not
+ *     apply
  */
 record ListenerSettings(
         ListenerName name,

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The threads of one listener: one that accepts, and {@code num.network.threads} that serve its connections in turn. Each listener
- * has its own, since reading old segments for clients must not delay the requests of brokers.
+ * The threads of one listener: one that accepts, and {@code num.network.threads} that serve its connections in turn.
+ * Each listener has its own, since reading old segments for clients must not delay the requests of brokers.
  *
  * <p>Any thread may call it. The event loops are in no group, since Netty's groups cannot change their size.
  */

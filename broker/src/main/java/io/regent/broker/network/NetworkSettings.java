@@ -51,7 +51,10 @@ public record NetworkSettings(
                 config.getLong(SocketServerConfigs.CONNECTIONS_MAX_IDLE_MS_CONFIG));
     }
 
-    /** A socket's buffer is fixed only if it is configured: the system lets it grow far beyond Kafka's default of 100 KB. */
+    /**
+     * A socket's buffer is fixed only if it is configured: the system lets it grow far beyond Kafka's default of 100
+     * KB.
+     */
     private static int bufferBytes(AbstractConfig config, String key) {
         int bytes = config.getInt(key);
         return config.originals().containsKey(key) ? bytes : Selectable.USE_DEFAULT_BUFFER_SIZE;

@@ -59,7 +59,10 @@ final class OpenConnections {
                 .count();
     }
 
-    /** Closes the clients' connections that have been idle longest, when brokers need their slots or the limit was lowered. */
+    /**
+     * Closes the clients' connections that have been idle longest, when brokers need their slots or the limit was
+     * lowered.
+     */
     synchronized void closeBeyond(int maxConnections) {
         int excess = open.size() - maxConnections;
         if (excess <= 0) {

@@ -19,8 +19,9 @@ enum PeerState {
     private static final long CLOSED_CLIENT_GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Whether a peer that has closed may have sent its requests again on another connection. A client's close that follows a
-     * request at once is a half close or the end of a program. A broker closes to withdraw its requests, however recent they are.
+     * Whether a peer that has closed may have sent its requests again on another connection. A client's close that
+     * follows a request at once is a half close or the end of a program. A broker closes to withdraw its requests,
+     * however recent they are.
      */
     static boolean hasGivenUp(boolean isBroker, long sinceLastReadNs) {
         return isBroker || sinceLastReadNs >= CLOSED_CLIENT_GRACE_NS;

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One decoded request, to be completed exactly once.
  *
- * <p>Any thread may respond; the server sends the responses of a connection in the order of its requests. The records of a
- * Produce are valid only until its handler and its continuations have returned.
+ * <p>Any thread may respond; the server sends the responses of a connection in the order of its requests. The records
+ * of a Produce are valid only until its handler and its continuations have returned.
  */
 public final class Request {
     /** Receives the outcome: one of the first three methods is called, once per request, from any thread. */
@@ -115,12 +115,18 @@ public final class Request {
         return responder.limits().hasMutationQuota(this);
     }
 
-    /** Counts partitions that are to be created or deleted against the client's quota. If false, they must stay as they are. */
+    /**
+     * Counts partitions that are to be created or deleted against the client's quota. If false, they must stay as they
+     * are.
+     */
     public boolean admitMutation(int partitions) {
         return follow(responder.limits().admitMutation(this, partitions));
     }
 
-    /** Throttles the client as a quota would: its connection is not read for at least this long. Called before the response. */
+    /**
+     * Throttles the client as a quota would: its connection is not read for at least this long. Called before the
+     * response.
+     */
     public void throttle(int pauseMs) {
         throttleMs = Math.max(pauseMs, remainingThrottleMs());
         throttledAtNs = System.nanoTime();
@@ -134,7 +140,10 @@ public final class Request {
         return verdict.admitted();
     }
 
-    /** The remaining throttle time of the last verdict. It stays above 0, so that the client learns why something was withheld. */
+    /**
+     * The remaining throttle time of the last verdict. It stays above 0, so that the client learns why something was
+     * withheld.
+     */
     int remainingThrottleMs() {
         return throttleMs == 0
                 ? 0
@@ -152,16 +161,16 @@ public final class Request {
     }
 
     /**
-     * Whether the client may still wait for the response. If not, it may have sent the same again on another connection.
-     * A client that closes its side directly after a request counts as connected for another second.
+     * Whether the client may still wait for the response. If not, it may have sent the same again on another
+     * connection. A client that closes its side directly after a request counts as connected for another second.
      */
     public boolean isConnected() {
         return responder.isConnected(this);
     }
 
     /**
-     * Runs later work for this request, such as the read of a fetch that was woken: on the connection's own thread, after the requests that
-     * it has already read, or else on a handler thread. Any thread may submit; it never blocks.
+     * Runs later work for this request, such as the read of a fetch that was woken: on the connection's own thread,
+     * after the requests that it has already read, or else on a handler thread. Any thread may submit; it never blocks.
      */
     public Executor executor() {
         return responder.executor();
@@ -224,9 +233,9 @@ public final class Request {
     }
 
     /**
-     * Runs a continuation on a request thread, once {@code awaited} is done. The handler calls it
-     * once at most, as does each continuation. The connection's next request waits until the continuation has returned: a Produce that
-     * waits has appended nothing yet, and the next one must not overtake it.
+     * Runs a continuation on a request thread, once {@code awaited} is done. The handler calls it once at most, as does
+     * each continuation. The connection's next request waits until the continuation has returned: a Produce that waits
+     * has appended nothing yet, and the next one must not overtake it.
      *
      * @param awaited if it fails, the request type's error response is sent
      */

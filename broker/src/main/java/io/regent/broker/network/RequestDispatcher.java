@@ -13,8 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Runs the handler for one {@link TrafficClass}, on its {@link HandlerThreads}, or for a quick request on the
- * thread that has read it.
+ * Runs the handler for one {@link TrafficClass}, on its {@link HandlerThreads}, or for a quick request on the thread
+ * that has read it.
  *
  * <p>At most {@code queued.max.requests} requests wait for a thread. A connection that finds the queue full is parked,
  * and resumed when a thread has taken a request. Each connection is parked at most once at a time. Any thread may call

@@ -11,17 +11,22 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 /**
  * Handles the requests that the server has decoded.
  *
- * <p>{@link #handle} is called on one of the {@code num.io.threads} threads or, see {@link #isQuick}, on a network thread; one request at a time per connection
- * and in order of arrival. It must not block for long: requests that have to wait get their response later, from any thread.
+ * <p>{@link #handle} is called on one of the {@code num.io.threads} threads or, see {@link #isQuick}, on a network
+ * thread; one request at a time per connection and in order of arrival. It must not block for long: requests that have
+ * to wait get their response later, from any thread.
  */
 @FunctionalInterface
 public interface RequestHandler {
     /**
-     * Responds to the request now or later, exactly once. If this method throws, the request type's error response is sent.
+     * Responds to the request now or later, exactly once. If this method throws, the request type's error response is
+     * sent.
      */
     void handle(Request request);
 
-    /** Whether small requests of this type usually take microseconds, so that passing them to another thread would cost more than handling them. One that takes long is assumed to wait for a disk. */
+    /**
+     * Whether small requests of this type usually take microseconds, so that passing them to another thread would cost
+     * more than handling them. One that takes long is assumed to wait for a disk.
+     */
     default boolean isQuick(ApiKeys key) {
         return false;
     }
@@ -31,7 +36,9 @@ public interface RequestHandler {
         return versionsOf(ApiKeys.zkBrokerApis());
     }
 
-    /** Lists the stable versions of these api keys. It lists no features (KIP-584), since only KRaft clusters have them. */
+    /**
+     * Lists the stable versions of these api keys. It lists no features (KIP-584), since only KRaft clusters have them.
+     */
     static ApiVersionsResponse versionsOf(Set<ApiKeys> served) {
         ApiVersionCollection versions = new ApiVersionCollection();
         for (ApiKeys key : ApiKeys.values()) {

@@ -106,7 +106,10 @@ final class RequestMetrics implements AutoCloseable {
         return fetch.isFromFollower() ? followerFetches : consumerFetches;
     }
 
-    /** The metrics of one name of requests. Threads that miss one at the same time get the same from {@link CheapMetrics}. */
+    /**
+     * The metrics of one name of requests. Threads that miss one at the same time get the same from
+     * {@link CheapMetrics}.
+     */
     private final class Kind {
         private final String name;
         private final AtomicReferenceArray<Meter> byVersion;

@@ -248,8 +248,9 @@ public final class RequestServer implements AutoCloseable {
     }
 
     /**
-     * Applies the settings that can change at run time: the set of listeners, numbers of threads and limits of connections. A listener
-     * that cannot be opened is logged and left out. Any thread may call it, except those of the listeners.
+     * Applies the settings that can change at run time: the set of listeners, numbers of threads and limits of
+     * connections. A listener that cannot be opened is logged and left out. Any thread may call it, except those of the
+     * listeners.
      */
     public synchronized void reconfigure(NetworkSettings altered) {
         if (closed) {
@@ -299,8 +300,8 @@ public final class RequestServer implements AutoCloseable {
     }
 
     /**
-     * Sets how far requests are served. While the broker is replaced, each call disconnects the clients whose requests wait, so it must be
-     * repeated. Any thread may call it after {@link #serve}; it never blocks.
+     * Sets how far requests are served. While the broker is replaced, each call disconnects the clients whose requests
+     * wait, so it must be repeated. Any thread may call it after {@link #serve}; it never blocks.
      */
     public void setAvailability(Availability now) {
         dispatchers.setAvailability(now);

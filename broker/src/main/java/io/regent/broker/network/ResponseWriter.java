@@ -20,10 +20,10 @@ import org.apache.kafka.common.network.Send;
 /**
  * Writes one response to Netty, in chunks of bounded size.
  *
- * <p>Confined to the connection's event loop. It acts as a socket for kafka-clients' {@link Send}, one that accepts
- * a chunk and is then full. So large slices of a log become file regions, records are down-converted for old clients only as the socket drains,
- * and a large response is never in direct memory as a whole. Where a chunk needs bytes of a file, it leaves a gap, and the request's executor
- * reads them.
+ * <p>Confined to the connection's event loop. It acts as a socket for kafka-clients' {@link Send}, one that accepts a
+ * chunk and is then full. So large slices of a log become file regions, records are down-converted for old clients only
+ * as the socket drains, and a large response is never in direct memory as a whole. Where a chunk needs bytes of a file,
+ * it leaves a gap, and the request's executor reads them.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A write that fails closes the channel; nothing else waits for it.
 final class ResponseWriter implements ResponseChannel, LogSlice.Sink {
@@ -80,7 +80,10 @@ final class ResponseWriter implements ResponseChannel, LogSlice.Sink {
         return send.completed() && pauses == 0 && readFailure == null;
     }
 
-    /** Writes the next chunk without flushing it, or pauses the channel until it has; throws when the records can no longer be read. */
+    /**
+     * Writes the next chunk without flushing it, or pauses the channel until it has; throws when the records can no
+     * longer be read.
+     */
     void writeChunk() throws IOException {
         if (readFailure != null) {
             throw new IOException("its records cannot be read: " + readFailure.getMessage(), readFailure);
@@ -252,7 +255,9 @@ final class ResponseWriter implements ResponseChannel, LogSlice.Sink {
         context.close();
     }
 
-    /** With room for that many bytes. It grows at most once: the first bytes are often all, or a header before a region. */
+    /**
+     * With room for that many bytes. It grows at most once: the first bytes are often all, or a header before a region.
+     */
     private ByteBuf buffer(int bytes) {
         if (buffer == null) {
             buffer = context.alloc().directBuffer(bytes, chunkBytes);

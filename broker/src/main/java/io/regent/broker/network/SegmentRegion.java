@@ -9,8 +9,8 @@ import java.nio.channels.WritableByteChannel;
 /**
  * A part of a log segment's file that the kernel sends without a copy.
  *
- * <p>It has a file descriptor of its own until it is released. Netty's native transport passes the descriptor's number to
- * sendfile without the JDK's guard against a concurrent close. The log may close its descriptor at any time, and the
+ * <p>It has a file descriptor of its own until it is released. Netty's native transport passes the descriptor's number
+ * to sendfile without the JDK's guard against a concurrent close. The log may close its descriptor at any time, and the
  * number may then belong to another file.
  *
  * <p>Sending to a slow peer takes many writes. Meanwhile the log may be truncated, when this broker becomes a follower,

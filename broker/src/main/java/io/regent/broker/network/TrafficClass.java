@@ -13,7 +13,9 @@ enum TrafficClass {
     /** Requests of clients that cost much: very large ones, and those of a client that does not wait for responses. */
     BULK;
 
-    /** About 10,000 partitions. Such a request takes many times its size once it is parsed, so few are parsed at a time. */
+    /**
+     * About 10,000 partitions. Such a request takes many times its size once it is parsed, so few are parsed at a time.
+     */
     static final int BULK_FROM_BYTES = 256 * 1024;
 
     /** Requests that have arrived at once: twice what clients usually have in flight. */
@@ -31,7 +33,10 @@ enum TrafficClass {
     /** A request that waited for a disk has used no processor. */
     private static final long MAX_PAUSE_NS = 100_000_000;
 
-    /** Followed by a broker id, it begins the client ids of Kafka's and Regent's followers, and of Regent's other connections between nodes. */
+    /**
+     * Followed by a broker id, it begins the client ids of Kafka's and Regent's followers, and of Regent's other
+     * connections between nodes.
+     */
     private static final String BROKER_PREFIX = "broker-";
 
     private static final String HEARTBEAT_CLIENT_ID = "regent-heartbeat";
@@ -49,7 +54,10 @@ enum TrafficClass {
         return costly && key != ApiKeys.PRODUCE ? BULK : CLIENTS;
     }
 
-    /** How long a thread pauses after a request, so that a flood leaves processors and the garbage collector to the others. */
+    /**
+     * How long a thread pauses after a request, so that a flood leaves processors and the garbage collector to the
+     * others.
+     */
     long pauseNs(long handledNs, int queued) {
         return this == BULK && queued >= FLOOD_FROM_QUEUED
                 ? Math.clamp(handledNs * PAUSE_PER_WORK, MIN_PAUSE_NS, MAX_PAUSE_NS)
@@ -57,7 +65,8 @@ enum TrafficClass {
     }
 
     /**
-     * The client id grants nothing. It only leaves out the ordinary clients that share a principal or a listener with the brokers.
+     * The client id grants nothing. It only leaves out the ordinary clients that share a principal or a listener with
+     * the brokers.
      *
      * @param brokerLogin see {@link BrokerLogins}
      */

@@ -4,9 +4,7 @@ import java.net.InetAddress;
 import java.util.OptionalInt;
 import org.apache.kafka.common.network.ListenerName;
 
-/**
- * Decides how long to throttle clients that exceed their quotas. Any thread may call it; only a plug-in may block.
- */
+/** Decides how long to throttle clients that exceed their quotas. Any thread may call it; only a plug-in may block. */
 public interface TrafficLimits {
     /** Throttles nobody. */
     TrafficLimits NONE = new TrafficLimits() {

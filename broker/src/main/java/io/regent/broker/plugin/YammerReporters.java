@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The reporters of {@code kafka.metrics.reporters}, which read Yammer's registry by themselves.
  *
- * <p>Their interface is in the jar of Kafka's own broker, which Regent does not have: a reporter needs that jar beside it, and the
- * calls go by reflection. One that fails to start is logged and left out. Started and closed by one thread at a time.
+ * <p>Their interface is in the jar of Kafka's own broker, which Regent does not have: a reporter needs that jar beside
+ * it, and the calls go by reflection. One that fails to start is logged and left out. Started and closed by one thread
+ * at a time.
  */
 public final class YammerReporters implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(YammerReporters.class);

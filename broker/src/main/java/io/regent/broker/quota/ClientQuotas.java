@@ -30,7 +30,8 @@ import org.apache.kafka.server.quota.ClientQuotaCallback;
 
 /**
  * Enforces the quotas of users, client ids and addresses: bytes produced and fetched per second, share of the request
- * threads' time, partitions created or deleted, and new connections per second (KIP-13, KIP-55, KIP-124, KIP-599, KIP-612).
+ * threads' time, partitions created or deleted, and new connections per second (KIP-13, KIP-55, KIP-124, KIP-599,
+ * KIP-612).
  *
  * <p>Any thread may call it. Requests of other brokers, such as follower fetches, are never throttled.
  */

@@ -12,8 +12,8 @@ import org.apache.kafka.common.utils.Sanitizer;
 /**
  * Gives each client the most specific of the configured quotas. Any thread may call it.
  *
- * <p>As in Kafka, that quota first decides who shares a rate, and the limit is then looked up for those. The two differ only when a
- * name is empty: a client without an id is limited by the quota of its user alone.
+ * <p>As in Kafka, that quota first decides who shares a rate, and the limit is then looked up for those. The two differ
+ * only when a name is empty: a client without an id is limited by the quota of its user alone.
  */
 final class ConfiguredQuotas implements QuotaSource {
     /** Clients choose their ids, so these two bound the memory of the kept decisions. */

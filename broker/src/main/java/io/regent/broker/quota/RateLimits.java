@@ -38,9 +38,7 @@ final class RateLimits {
     /** Guarded by this. */
     private int sweepAtSize;
 
-    /**
-     * @param samples over how many windows rates are measured
-     */
+    /** @param samples over how many windows rates are measured */
     RateLimits(Metrics metrics, Time time, int samples, int windowSeconds) {
         this.metrics = metrics;
         this.time = time;
@@ -63,7 +61,9 @@ final class RateLimits {
         return excessMs(sensor(name, perSecond, Rate::new), value, time.milliseconds());
     }
 
-    /** As {@link #throttleMs}, but {@code value} does not count when the limit is exceeded, since it is then refused. */
+    /**
+     * As {@link #throttleMs}, but {@code value} does not count when the limit is exceeded, since it is then refused.
+     */
     int refusalMs(MetricName name, double perSecond, double value) {
         Sensor sensor = sensor(name, perSecond, Rate::new);
         long nowMs = time.milliseconds();

@@ -14,11 +14,11 @@ import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 
 /**
- * All requests that wait on partitions, on one hashed wheel timer. Any thread may call it, but never under a partition's
- * lock, since completing a request sends a response.
+ * All requests that wait on partitions, on one hashed wheel timer. Any thread may call it, but never under a
+ * partition's lock, since completing a request sends a response.
  *
- * <p>Each kind of request times out on its own thread, and a fetch on that of its connection, so that a slow disk delays no
- * other kind. The queues of these threads are bounded by the requests in flight and the partitions led.
+ * <p>Each kind of request times out on its own thread, and a fetch on that of its connection, so that a slow disk
+ * delays no other kind. The queues of these threads are bounded by the requests in flight and the partitions led.
  */
 public final class DelayedOperations implements AutoCloseable {
     private static final String NAME = "replica-delayed-operations";

@@ -10,8 +10,8 @@ import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 
 /**
- * Tells fetches of changes to the partitions that they read, and times their waits. Any thread may call it. Its size is bounded by the
- * memory of fetch sessions and of waiting fetches. It has the gauges of Kafka's purgatory for Fetch.
+ * Tells fetches of changes to the partitions that they read, and times their waits. Any thread may call it. Its size is
+ * bounded by the memory of fetch sessions and of waiting fetches. It has the gauges of Kafka's purgatory for Fetch.
  */
 public final class FetchWatchers implements AutoCloseable {
 

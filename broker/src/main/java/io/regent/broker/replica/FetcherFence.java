@@ -4,12 +4,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.errors.FencedLeaderEpochException;
 
 /**
- * Lets one fetcher thread at a time write to a replica. The leader epoch cannot tell two threads apart, since a partition also moves
- * between them within an epoch: when num.replica.fetchers or the leader's address changes.
+ * Lets one fetcher thread at a time write to a replica. The leader epoch cannot tell two threads apart, since a
+ * partition also moves between them within an epoch: when num.replica.fetchers or the leader's address changes.
  *
- * <p>Assignments to fetchers have rising numbers. The first step of an assignment waits for a step that is under way, shuts out all
- * earlier assignments, and only then reads the log's end. So no other thread can undo a position that it reports to the leader. The
- * thread that assigns partitions never takes this lock, and so never waits for a disk.
+ * <p>Assignments to fetchers have rising numbers. The first step of an assignment waits for a step that is under way,
+ * shuts out all earlier assignments, and only then reads the log's end. So no other thread can undo a position that it
+ * reports to the leader. The thread that assigns partitions never takes this lock, and so never waits for a disk.
  */
 public final class FetcherFence {
     private long newestAssignment;

@@ -66,8 +66,8 @@ public record FollowerState(
 
     /**
      * A fetch at the leader's end shows the follower caught up now; one at or beyond where the leader's log ended at
-     * the fetch before shows that it was caught up then. A late fetch from an earlier broker epoch changes
-     * nothing: the follower may have restarted since and lost records (KIP-903).
+     * the fetch before shows that it was caught up then. A late fetch from an earlier broker epoch changes nothing: the
+     * follower may have restarted since and lost records (KIP-903).
      */
     FollowerState after(Fetched fetch) {
         if (fetch.brokerEpoch() >= 0 && fetch.brokerEpoch() < brokerEpoch.orElse(-1)) {

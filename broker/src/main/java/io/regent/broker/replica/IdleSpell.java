@@ -3,8 +3,9 @@ package io.regent.broker.replica;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The time in which a follower's fetch session rests at the end of one partition's log. Each request of the session then shows that the
- * follower is caught up, without a look at the partition. The session ends the spell; any thread may read it.
+ * The time in which a follower's fetch session rests at the end of one partition's log. Each request of the session
+ * then shows that the follower is caught up, without a look at the partition. The session ends the spell; any thread
+ * may read it.
  */
 public final class IdleSpell {
 
@@ -16,7 +17,10 @@ public final class IdleSpell {
 
     private volatile long endMs;
 
-    /** @param lastRequestMs when the session's latest request came; set only after that request has ended the spells that are over */
+    /**
+     * @param lastRequestMs when the session's latest request came; set only after that request has ended the spells
+     *     that are over
+     */
     public IdleSpell(AtomicLong lastRequestMs) {
         this.lastRequestMs = lastRequestMs;
     }

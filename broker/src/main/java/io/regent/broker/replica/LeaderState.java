@@ -57,8 +57,8 @@ public final class LeaderState {
     }
 
     /**
-     * Begins an epoch. A leader that is elected again keeps what it knows of the ISR's positions, unless it missed
-     * an epoch.
+     * Begins an epoch. A leader that is elected again keeps what it knows of the ISR's positions, unless it missed an
+     * epoch.
      *
      * @param before this broker's state as leader in the newest epoch that it knows of, if it led then
      */

@@ -32,19 +32,21 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 /**
  * This broker's replica of one partition: its role, its leader epoch and its log.
  *
- * <p>Any thread may call it. It never talks to the network, and completes waiting requests outside its locks. A thread that needs several
- * locks takes them in this order, and the log's own lock last:
+ * <p>Any thread may call it. It never talks to the network, and completes waiting requests outside its locks. A thread
+ * that needs several locks takes them in this order, and the log's own lock last:
  *
  * <ol>
- *   <li>{@link #fetcherFence} is held by a fetcher for each step, so that a follower has one writer even within a leader epoch.
+ *   <li>{@link #fetcherFence} is held by a fetcher for each step, so that a follower has one writer even within a
+ *       leader epoch.
  *   <li>{@link #files} keeps the log open. Reads share it; replacing or removing the log takes it exclusively.
- *   <li>{@link #lock} guards the role and the ISR, whose changes take it exclusively. Appends and truncations share it and check the role
- *       under it, so that nothing of an earlier epoch can touch the log after a change.
+ *   <li>{@link #lock} guards the role and the ISR, whose changes take it exclusively. Appends and truncations share it
+ *       and check the role under it, so that nothing of an earlier epoch can touch the log after a change.
  * </ol>
  *
- * <p>A {@linkplain #read read} does not take the third lock, so that a reader of a stalled disk delays no change of the role. Instead it
- * compares {@link #changes} before and after its work. That counter rises before and after each change of the role or the log, so it is odd
- * during one. If it has moved, the read runs again under the third lock. That keeps the log open too, since replacing it takes both locks.
+ * <p>A {@linkplain #read read} does not take the third lock, so that a reader of a stalled disk delays no change of the
+ * role. Instead it compares {@link #changes} before and after its work. That counter rises before and after each change
+ * of the role or the log, so it is odd during one. If it has moved, the read runs again under the third lock. That
+ * keeps the log open too, since replacing it takes both locks.
  */
 public final class Partition {
     private static final int NO_LEADER = -1;
@@ -225,8 +227,8 @@ public final class Partition {
     }
 
     /**
-     * Records that the controller has named this broker as the leader. It counts only if this broker leads in that leader
-     * epoch. One thread at a time.
+     * Records that the controller has named this broker as the leader. It counts only if this broker leads in that
+     * leader epoch. One thread at a time.
      */
     public void confirmLeader(int namedLeaderEpoch, LeaderConfirmation next) {
         if (isLeader() && namedLeaderEpoch == leaderEpoch) {
@@ -446,7 +448,10 @@ public final class Partition {
         maybeIncrementHighWatermark();
     }
 
-    /** Proposes to remove followers from the ISR that are cut off and have not fetched since this time, if this broker leads. */
+    /**
+     * Proposes to remove followers from the ISR that are cut off and have not fetched since this time, if this broker
+     * leads.
+     */
     public void maybeRemoveCutOffFollowers(UnreliablePeers peers, long sinceMs) {
         leader.ifPresent(state -> isrChanges.maybeRemoveCutOff(state, peers, sinceMs));
     }
@@ -488,8 +493,8 @@ public final class Partition {
     }
 
     /**
-     * Runs work that only reads, and may wait for the disk. If the role changes meanwhile, its outcome is dropped, and it runs again under
-     * the lock, when the page cache has what it needs. The caller must not hold the lock.
+     * Runs work that only reads, and may wait for the disk. If the role changes meanwhile, its outcome is dropped, and
+     * it runs again under the lock, when the page cache has what it needs. The caller must not hold the lock.
      */
     public <T> T read(Supplier<T> work) {
         int seen = settledChanges();
@@ -512,7 +517,10 @@ public final class Partition {
         return seen % 2 == 0 ? seen : underRead(changes::get);
     }
 
-    /** Whether the writes that are under way end within the timeout, so that a change of the role would not wait for them. */
+    /**
+     * Whether the writes that are under way end within the timeout, so that a change of the role would not wait for
+     * them.
+     */
     public boolean awaitWrites(long timeoutMs) {
         if (!Uninterruptibles.tryLockUninterruptibly(lock.writeLock(), Duration.ofMillis(timeoutMs))) {
             return false;

@@ -9,8 +9,8 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.apache.kafka.server.util.Scheduler;
 
 /**
- * The beans of single partitions under Kafka's names ({@code kafka.cluster:type=Partition}). All are 0 where this broker does not
- * lead. Any thread; a value is computed when it is read.
+ * The beans of single partitions under Kafka's names ({@code kafka.cluster:type=Partition}). All are 0 where this
+ * broker does not lead. Any thread; a value is computed when it is read.
  */
 final class PartitionGauges implements AutoCloseable {
     private static final Map<String, ToLongFunction<Partition>> GAUGES = Map.of(

@@ -22,8 +22,8 @@ final class PartitionListeners {
     }
 
     /**
-     * Notifies the listeners that were added in the present leadership: see {@link
-     * PartitionListener#onHighWatermarkUpdated}.
+     * Notifies the listeners that were added in the present leadership: see
+     * {@link PartitionListener#onHighWatermarkUpdated}.
      */
     void notifyHighWatermark(TopicPartition partition, long offset, OptionalInt ledSince) {
         for (Registration registration : all) {

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * Limits the replication traffic of the replicas that topics name as throttled, on one side: as leader or as follower
  * (KIP-73).
  *
- * <p>Any thread may call it. It delays nothing itself: callers check {@link #isExceeded} before a transfer, and {@link
- * #record} its bytes afterwards.
+ * <p>Any thread may call it. It delays nothing itself: callers check {@link #isExceeded} before a transfer, and
+ * {@link #record} its bytes afterwards.
  */
 public final class ReplicationThrottle {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationThrottle.class);
@@ -81,8 +81,8 @@ public final class ReplicationThrottle {
     }
 
     /**
-     * Whether the topic's list ({@code partition:broker} pairs, or {@code *}) names this log's partition on this broker.
-     * The list may name every replica of the topic, so it is searched only once for each log and configuration.
+     * Whether the topic's list ({@code partition:broker} pairs, or {@code *}) names this log's partition on this
+     * broker. The list may name every replica of the topic, so it is searched only once for each log and configuration.
      */
     @SuppressWarnings("ReferenceEquality") // comparing the elements would cost as much as the search
     boolean covers(List<String> throttledReplicas, PartitionLog log) {

@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.apache.kafka.storage.internals.log.LogValidator;
 
 /**
- * Counts records, bytes and requests, for each topic and for all together, under the names of Kafka's BrokerTopicMetrics.
+ * Counts records, bytes and requests, for each topic and for all together, under the names of Kafka's
+ * BrokerTopicMetrics.
  *
  * <p>Any thread may call it. A topic's beans come with the first request, and go when this broker has none of its
  * partitions any more.

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds the partitions that cannot take a write with acks=all because of this broker's replica or of what it knows as their leader. Any
- * thread may call it; it takes no lock.
+ * Finds the partitions that cannot take a write with acks=all because of this broker's replica or of what it knows as
+ * their leader. Any thread may call it; it takes no lock.
  *
  * @param suspected the brokers that this node suspects
  */

@@ -28,7 +28,9 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 
-/** Another broker on a loopback port. It confirms every verification and marker, unless the test holds its responses. */
+/**
+ * Another broker on a loopback port. It confirms every verification and marker, unless the test holds its responses.
+ */
 public final class FakePeer implements AutoCloseable {
     /** The verifications and markers that have arrived. */
     public final List<Request> received = new CopyOnWriteArrayList<>();

@@ -38,7 +38,10 @@ class KerberosLoginTest {
         reloadKrb5Conf();
     }
 
-    /** A listener takes the default realm from the JDK, which keeps the krb5.conf that an earlier test has made it read. Only a login reloads it. */
+    /**
+     * A listener takes the default realm from the JDK, which keeps the krb5.conf that an earlier test has made it read.
+     * Only a login reloads it.
+     */
     private void reloadKrb5Conf() throws Exception {
         Path keytab = directory.resolve("first.keytab");
         kdc.createAndExportPrincipals(keytab.toFile(), "first@EXAMPLE.COM");

@@ -16,8 +16,8 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.utils.ByteUtils;
 
 /**
- * The largest request of each api key that ordinary clients send to a cluster of 200,000 partitions: a table of the lengths of its
- * lists, and a writer that follows the schema of any version.
+ * The largest request of each api key that ordinary clients send to a cluster of 200,000 partitions: a table of the
+ * lengths of its lists, and a writer that follows the schema of any version.
  */
 final class LargestRequests {
     static final int PARTITIONS = 200_000;
@@ -35,7 +35,9 @@ final class LargestRequests {
     /** The header of a batch and one empty record. */
     private static final byte[] SMALLEST_BATCH = new byte[68];
 
-    /** These differ from element to element. All partitions have the same replicas, and all resources the same configs. */
+    /**
+     * These differ from element to element. All partitions have the same replicas, and all resources the same configs.
+     */
     private static final List<String> NAMES =
             List.of("name", "topic", "resource_name", "transactional_id", "path", "feature", "group_id", "member_id");
 

@@ -51,8 +51,8 @@ import org.apache.kafka.security.CredentialProvider;
 import org.junit.jupiter.api.Test;
 
 /**
- * Mutates the bytes of valid logins, and passes them in random pieces through the frame assembler, the checks and Kafka's authenticator.
- * {@code bin/fuzz} runs it for minutes. Each input depends only on its seed.
+ * Mutates the bytes of valid logins, and passes them in random pieces through the frame assembler, the checks and
+ * Kafka's authenticator. {@code bin/fuzz} runs it for minutes. Each input depends only on its seed.
  */
 class LoginFuzzTest {
     private static final int INPUTS = 5_000;

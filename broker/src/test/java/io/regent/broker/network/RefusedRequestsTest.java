@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A connection stays open after a refusal while an earlier request waits. Nothing that follows the refusal may be handled. */
+/**
+ * A connection stays open after a refusal while an earlier request waits. Nothing that follows the refusal may be
+ * handled.
+ */
 @Tag("thorough")
 class RefusedRequestsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -162,7 +162,9 @@ class ResponseWriterTest {
         }
     }
 
-    /** As for an old client, whose response has the beginning of a stored batch, and then records that are converted. */
+    /**
+     * As for an old client, whose response has the beginning of a stored batch, and then records that are converted.
+     */
     @Test
     void aSendThatIsReadyDoesNotOvertakeAChunkThatIsBeingRead() throws IOException {
         try (TestSegment segment = segment(50_000)) {

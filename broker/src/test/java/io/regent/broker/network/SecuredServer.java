@@ -23,7 +23,10 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.security.CredentialProvider;
 
-/** A request server with one secured listener, for one test. Unless its keys say otherwise, alice logs in by PLAIN or SCRAM. */
+/**
+ * A request server with one secured listener, for one test. Unless its keys say otherwise, alice logs in by PLAIN or
+ * SCRAM.
+ */
 final class SecuredServer implements AutoCloseable {
     static final String PASSWORD = "alice-secret";
     static final String PREFIX = "listener.name.secured.";

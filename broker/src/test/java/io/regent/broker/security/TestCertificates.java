@@ -13,7 +13,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.SslConfigs;
 
-/** Certificates for tests, made once in a JVM, and the {@code ssl.*} keys that use them. Every map is new and mutable. */
+/**
+ * Certificates for tests, made once in a JVM, and the {@code ssl.*} keys that use them. Every map is new and mutable.
+ */
 public final class TestCertificates {
     public static final String PASSWORD = "store-password";
     public static final String BROKER = "CN=broker";

@@ -13,7 +13,10 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** Fills every key of Kafka's definitions into a script, as alternatives. */
 final class AllKeys {
-    /** They differ from Kafka's, and have a case of their own, so that their row in the table of differences hides no other. */
+    /**
+     * They differ from Kafka's, and have a case of their own, so that their row in the table of differences hides no
+     * other.
+     */
     private static final Set<String> DIFFERENT = Set.of("listeners", "sasl.jaas.config");
 
     private AllKeys() {}

@@ -44,7 +44,9 @@ public final class Beans implements AutoCloseable {
         machine.detach();
     }
 
-    /** By the name of bean and attribute: the value where it is exact, else "0" or "counts" for a counter, else "shown". */
+    /**
+     * By the name of bean and attribute: the value where it is exact, else "0" or "counts" for a counter, else "shown".
+     */
     public Map<String, String> read() throws IOException, JMException {
         MBeanServerConnection server = connector.getMBeanServerConnection();
         Map<String, String> all = new TreeMap<>();

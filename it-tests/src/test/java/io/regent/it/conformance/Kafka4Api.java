@@ -13,7 +13,10 @@ import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
 
-/** A request that Regent serves in Kafka 4's versions. Its schemas are translated to Kafka 3.9's classes, by which scripts are written. */
+/**
+ * A request that Regent serves in Kafka 4's versions. Its schemas are translated to Kafka 3.9's classes, by which
+ * scripts are written.
+ */
 record Kafka4Api(ApiKeys key) implements Api {
     private static final List<ApiKeys> SERVED = List.of(
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The tables of differences in {@code docs/reference/conformance.md}, and the values that {@code pinned.txt} adds to them. It remembers
- * which rows and values were needed. One thread.
+ * The tables of differences in {@code docs/reference/conformance.md}, and the values that {@code pinned.txt} adds to
+ * them. It remembers which rows and values were needed. One thread.
  */
 public final class KnownDifferences {
     private static final Pattern QUOTED = Pattern.compile("`([^`]*)`");

@@ -21,8 +21,8 @@ import org.apache.kafka.common.protocol.types.TaggedFields;
 import org.apache.kafka.common.protocol.types.Type;
 
 /**
- * Writes the fields of a script by the schema of a request's version. Kafka's builders are of no use here, as they refuse
- * bad arguments. Pure functions.
+ * Writes the fields of a script by the schema of a request's version. Kafka's builders are of no use here, as they
+ * refuse bad arguments. Pure functions.
  */
 final class RequestBodies {
     private static final JsonMapper JSON = JsonMapper.builder()

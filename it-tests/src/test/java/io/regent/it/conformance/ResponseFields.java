@@ -19,8 +19,8 @@ import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 
 /**
- * All fields of a response by their paths, such as {@code topics[orders].partitions[0].leaderId}. Elements of lists are known
- * by their names where they have one, as Kafka's order is that of its hash tables.
+ * All fields of a response by their paths, such as {@code topics[orders].partitions[0].leaderId}. Elements of lists are
+ * known by their names where they have one, as Kafka's order is that of its hash tables.
  */
 final class ResponseFields {
     private static final Set<String> NAMING = Set.of(

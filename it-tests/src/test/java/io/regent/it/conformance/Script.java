@@ -15,7 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The requests of a file in {@code resources/conformance}. {@code docs/reference/conformance.md} describes the format. */
+/**
+ * The requests of a file in {@code resources/conformance}. {@code docs/reference/conformance.md} describes the format.
+ */
 public final class Script {
     private static final Pattern TITLE = Pattern.compile("(.+?)(?: v(\\d+)(?:\\+|-(\\d+)))?");
     private static final Pattern REQUEST = Pattern.compile("(\\w+)(?: v(\\d+))? @(\\d+) ?(.*)");

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Sends the requests of scripts to one cluster as several users. A request that only reads is sent by all. Any other is sent by one after
- * the other, until one is not denied, so that it takes effect once and the script can continue. One thread at a time.
+ * Sends the requests of scripts to one cluster as several users. A request that only reads is sent by all. Any other is
+ * sent by one after the other, until one is not denied, so that it takes effect once and the script can continue. One
+ * thread at a time.
  */
 public final class ScriptUsers implements AutoCloseable {
     private static final Set<ApiKeys> READING = EnumSet.of(

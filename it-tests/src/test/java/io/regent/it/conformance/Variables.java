@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What differs between any two clusters: ports, directories, ids and times. Scripts use these values by name, and responses
- * are compared with the names in their place. One thread at a time.
+ * What differs between any two clusters: ports, directories, ids and times. Scripts use these values by name, and
+ * responses are compared with the names in their place. One thread at a time.
  */
 final class Variables {
     private static final Pattern USE = Pattern.compile("\\$([a-zA-Z]+)");

@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Random choices for one purpose. Each purpose has its own sequence, so that timing in one does not change another. One thread. */
+/**
+ * Random choices for one purpose. Each purpose has its own sequence, so that timing in one does not change another. One
+ * thread.
+ */
 final class Dice {
     private final SplittableRandom random;
 

@@ -14,8 +14,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /**
- * Checks that a broker has every committed offset of the partitions in whose ISR it is. Such a broker may be elected at any moment, so
- * this finds a loss without the luck of an election at the right time.
+ * Checks that a broker has every committed offset of the partitions in whose ISR it is. Such a broker may be elected at
+ * any moment, so this finds a loss without the luck of an election at the right time.
  */
 final class IsrWatch implements Client {
     private static final int PAUSE_MS = 400;
@@ -47,7 +47,10 @@ final class IsrWatch implements Client {
         return PAUSE_MS;
     }
 
-    /** Reads the log's end between two reads of the state. If they are equal, the broker was in the ISR when it responded. */
+    /**
+     * Reads the log's end between two reads of the state. If they are equal, the broker was in the ISR when it
+     * responded.
+     */
     private void examine(TopicPartition partition, long committedEnd) throws Exception {
         Optional<PartitionState> state = states.of(partition);
         if (state.isEmpty() || !state.get().isr().contains(broker)) {

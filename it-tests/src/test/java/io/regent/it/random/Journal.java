@@ -12,7 +12,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The history of a run and its first violation, which ends every wait of the run's thread. Any thread may report. */
 public final class Journal {
-    /** The bound for what a healthy cluster does in seconds. It is long enough for a machine that is overloaded many times. */
+    /**
+     * The bound for what a healthy cluster does in seconds. It is long enough for a machine that is overloaded many
+     * times.
+     */
     static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(4);
 
     /** A longer wait gets a line in the history. */

@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
-/** The model: the one record of each committed offset. A report that contradicts it throws an {@link AssertionError}. Any thread. */
+/**
+ * The model: the one record of each committed offset. A report that contradicts it throws an {@link AssertionError}.
+ * Any thread.
+ */
 final class Ledger {
     private record Committed(Payload payload, String witness) {
         @Override
@@ -90,7 +93,10 @@ final class Ledger {
         return offsets.reversed();
     }
 
-    /** Checks that the records of each idempotent writer are stored in the order in which it sent them, and once if its kind promises that. */
+    /**
+     * Checks that the records of each idempotent writer are stored in the order in which it sent them, and once if its
+     * kind promises that.
+     */
     synchronized void checkOrder(TopicPartition partition) {
         Map<Integer, Payload> latest = new HashMap<>();
         Set<Payload> stored = new HashSet<>();

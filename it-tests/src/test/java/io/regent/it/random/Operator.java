@@ -22,7 +22,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** An operator's requests during faults. A request may fail or take effect late; the history says so, and the run continues. */
+/**
+ * An operator's requests during faults. A request may fail or take effect late; the history says so, and the run
+ * continues.
+ */
 record Operator(Admin admin, Cluster cluster, Journal journal) {
     private static final int WAIT_MS = 3_000;
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
@@ -56,7 +59,10 @@ record Operator(Admin admin, Cluster cluster, Journal journal) {
         attempt(set(ALL_BROKERS, value, key));
     }
 
-    /** Gives a broker its own value, which overrides later changes for all brokers. This request is repeated until it succeeds. */
+    /**
+     * Gives a broker its own value, which overrides later changes for all brokers. This request is repeated until it
+     * succeeds.
+     */
     void pin(int broker, String key, int value) throws InterruptedException {
         journal.require(() -> {
             set(resourceOf(broker), value, key).get();

@@ -24,9 +24,9 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 
 /**
- * An idempotent producer whose requests overtake and repeat each other. Any producer's requests do so when it changes leaders or
- * connections, but only for a few milliseconds. This one sends consecutive batches in random order on parallel connections, and
- * repeats them all until the last is acknowledged.
+ * An idempotent producer whose requests overtake and repeat each other. Any producer's requests do so when it changes
+ * leaders or connections, but only for a few milliseconds. This one sends consecutive batches in random order on
+ * parallel connections, and repeats them all until the last is acknowledged.
  */
 final class ReorderingWriter implements Sender {
     private static final int WRITER_ID = 100;

@@ -17,7 +17,10 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Utils;
 
-/** Reads all that one broker shows, as leader or follower, with one version of Fetch. It has a session if the version allows it. */
+/**
+ * Reads all that one broker shows, as leader or follower, with one version of Fetch. It has a session if the version
+ * allows it.
+ */
 final class ReplicaReader implements Client {
     /** The first version of Fetch that a follower serves. */
     static final short FOLLOWER_VERSION = 11;
@@ -25,7 +28,9 @@ final class ReplicaReader implements Client {
     private static final int MAX_WAIT_MS = 1_000;
     private static final int PAUSE_MS = 600;
 
-    /** A refused partition is left out of this many fetches, because a fetch with an error never waits at the broker. */
+    /**
+     * A refused partition is left out of this many fetches, because a fetch with an error never waits at the broker.
+     */
     private static final int SKIPPED_FETCHES = 3;
 
     record Profile(int broker, short version, int partitionBytes) {}
@@ -49,7 +54,10 @@ final class ReplicaReader implements Client {
         this.session = new FetchSessionHandler(new LogContext(), profile.broker());
     }
 
-    /** Describes a record that the reader still has to get. Old versions need not get any: they cannot read followers or zstd. */
+    /**
+     * Describes a record that the reader still has to get. Old versions need not get any: they cannot read followers or
+     * zstd.
+     */
     Optional<String> missing(Map<TopicPartition, List<Integer>> replicas) {
         return profile.version() < FOLLOWER_VERSION
                 ? Optional.empty()

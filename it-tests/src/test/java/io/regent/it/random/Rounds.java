@@ -10,9 +10,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Draws the faults, round by round. Independent faults would rarely meet, so those of a round overlap on one broker: it gets
- * leaderships, its link and disk may become slow, it loses the leaderships in some way, and an operator changes the cluster while it
- * recovers. Then all is repaired. The steps depend only on the seed, never on the state of the cluster.
+ * Draws the faults, round by round. Independent faults would rarely meet, so those of a round overlap on one broker: it
+ * gets leaderships, its link and disk may become slow, it loses the leaderships in some way, and an operator changes
+ * the cluster while it recovers. Then all is repaired. The steps depend only on the seed, never on the state of the
+ * cluster.
  */
 final class Rounds {
     /** What nearly every request does to a segment. */

@@ -11,9 +11,14 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
-/** One run on a cluster that serves: it starts the traffic, applies rounds of faults, and audits the result. One thread. */
+/**
+ * One run on a cluster that serves: it starts the traffic, applies rounds of faults, and audits the result. One thread.
+ */
 public final class Run implements AutoCloseable {
-    /** A broker that is the last in-sync replica of a partition is never replaced. This is longer than its ZooKeeper session. */
+    /**
+     * A broker that is the last in-sync replica of a partition is never replaced. This is longer than its ZooKeeper
+     * session.
+     */
     private static final Duration REPLACEMENT_WAIT = Duration.ofSeconds(12);
 
     private final Setup setup;
@@ -64,9 +69,9 @@ public final class Run implements AutoCloseable {
     }
 
     /**
-     * With TLS or SASL between brokers, Kafka 3.9.2 deadlocks if the number of its fetchers changes while a LeaderAndIsr starts or stops one:
-     * the two take the locks of its {@code DynamicBrokerConfig} and its fetcher manager in opposite orders. A cluster without Regent
-     * deadlocks too.
+     * With TLS or SASL between brokers, Kafka 3.9.2 deadlocks if the number of its fetchers changes while a
+     * LeaderAndIsr starts or stops one: the two take the locks of its {@code DynamicBrokerConfig} and its fetcher
+     * manager in opposite orders. A cluster without Regent deadlocks too.
      */
     private void pinKafkasFetchers() throws InterruptedException {
         String key = "num.replica.fetchers";
@@ -88,7 +93,10 @@ public final class Run implements AutoCloseable {
         Setup.BROKERS.forEach(broker -> lasting.addWatch(broker, states));
     }
 
-    /** Each incarnation of the topic gets other records, so that a log which has survived the deletion contradicts the ledger. */
+    /**
+     * Each incarnation of the topic gets other records, so that a log which has survived the deletion contradicts the
+     * ledger.
+     */
     private void startRecreatedTraffic() throws InterruptedException {
         recreated = new Traffic(cluster, journal, topics.create(List.of(Topic.RECREATED)));
         recreations++;
@@ -107,7 +115,10 @@ public final class Run implements AutoCloseable {
                 .ifPresent(partition -> journal.note("    It still leads " + partition));
     }
 
-    /** What a thread does after its long wait for the disk stays visible to {@link IsrWatch}, as replication cannot undo it at once. */
+    /**
+     * What a thread does after its long wait for the disk stays visible to {@link IsrWatch}, as replication cannot undo
+     * it at once.
+     */
     void repairDisksBehindStalledLinks() {
         Setup.BROKERS.forEach(cluster::stallLink);
         for (int broker : Setup.BROKERS) {

@@ -56,7 +56,9 @@ enum Topic {
         return settings;
     }
 
-    /** Where records are removed, a replica may never see a producer's last batches, and then cannot recognize a retry. */
+    /**
+     * Where records are removed, a replica may never see a producer's last batches, and then cannot recognize a retry.
+     */
     boolean keepsAllRecords() {
         return this != COMPACTED && this != TRIMMED;
     }

@@ -77,7 +77,10 @@ final class Traffic implements AutoCloseable {
                 .map(partition -> partition + " has no record"));
     }
 
-    /** Ends the writing. All sends must succeed, all readers must catch up, and each replica must have all that the ledger has. */
+    /**
+     * Ends the writing. All sends must succeed, all readers must catch up, and each replica must have all that the
+     * ledger has.
+     */
     void audit(TopicAdmin admin) throws InterruptedException {
         awaitRecords();
         setPaused(true);

@@ -18,7 +18,9 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** A Java producer that sends bursts of valid records. It retries without a limit, so every failed send is a violation. */
+/**
+ * A Java producer that sends bursts of valid records. It retries without a limit, so every failed send is a violation.
+ */
 final class Writer implements Sender {
     enum Kind {
         IDEMPOTENT,
@@ -33,8 +35,9 @@ final class Writer implements Sender {
         }
 
         /**
-         * Kafka's snapshot format keeps only a producer's last batch. A broker that has loaded a snapshot refuses the retry of an
-         * earlier one, which a Java producer with several batches in flight then writes again in a new epoch.
+         * Kafka's snapshot format keeps only a producer's last batch. A broker that has loaded a snapshot refuses the
+         * retry of an earlier one, which a Java producer with several batches in flight then writes again in a new
+         * epoch.
          */
         boolean neverDuplicates() {
             return this == TRANSACTIONAL || this == REORDERING;
@@ -107,7 +110,10 @@ final class Writer implements Sender {
         this.paused = paused;
     }
 
-    /** Makes a writer with sequence numbers send densely for a moment. A whole run at that pace would need several cores. */
+    /**
+     * Makes a writer with sequence numbers send densely for a moment. A whole run at that pace would need several
+     * cores.
+     */
     void rush() {
         if (profile.kind() == Kind.IDEMPOTENT) {
             rushSteps.set(RUSH_STEPS);

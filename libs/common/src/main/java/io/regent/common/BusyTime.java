@@ -1,6 +1,9 @@
 package io.regent.common;
 
-/** Adds up how long some threads have been busy. Work in progress counts too, so a stall shows while it lasts. Any thread. */
+/**
+ * Adds up how long some threads have been busy. Work in progress counts too, so a stall shows while it lasts. Any
+ * thread.
+ */
 public final class BusyTime {
     private int busyThreads;
     /** The sum of all end times minus the sum of all start times. */

@@ -17,7 +17,10 @@ public final class ExceptionText {
         return of(Throwables.getRootCause(failure));
     }
 
-    /** Joins the messages of an exception and its causes, each once. Kafka's outermost message seldom says what is wrong. */
+    /**
+     * Joins the messages of an exception and its causes, each once. Kafka's outermost message seldom says what is
+     * wrong.
+     */
     public static String withCauses(Throwable failure) {
         return Throwables.getCausalChain(failure).stream()
                 .filter(each ->

@@ -3,7 +3,10 @@ package io.regent.common;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Keeps text from clients, files and ZooKeeper from forging the lines of a log, or acting on a terminal. Pure functions. */
+/**
+ * Keeps text from clients, files and ZooKeeper from forging the lines of a log, or acting on a terminal. Pure
+ * functions.
+ */
 public final class Printable {
     /** Characters that end a line, control a terminal, or reorder the text. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");

@@ -9,8 +9,9 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * The programs and libraries of this machine that some tests need. A test is skipped if one is missing, so that a JDK and Maven
- * are enough to build. Where the environment variable {@value #REQUIRED} is {@code true}, as in CI, the test fails instead.
+ * The programs and libraries of this machine that some tests need. A test is skipped if one is missing, so that a JDK
+ * and Maven are enough to build. Where the environment variable {@value #REQUIRED} is {@code true}, as in CI, the test
+ * fails instead.
  */
 public final class Programs {
     private static final String REQUIRED = "REGENT_TEST_PROGRAMS_REQUIRED";
@@ -41,7 +42,10 @@ public final class Programs {
         }
     }
 
-    /** Returns normally only if the conda environment exists. CI cannot create it without micromamba, and then skips the test too. */
+    /**
+     * Returns normally only if the conda environment exists. CI cannot create it without micromamba, and then skips the
+     * test too.
+     */
     public static void requireCondaPackage(String condaPackage, Path environment) {
         Assumptions.assumeTrue(
                 Files.isDirectory(environment) || onPath("micromamba").isPresent(),

@@ -24,13 +24,15 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Prints one line for each test class, and what the class has printed only if one of its tests failed. All that it printed
- * is kept in a file in any case.
+ * Prints one line for each test class, and what the class has printed only if one of its tests failed. All that it
+ * printed is kept in a file in any case.
  *
- * <p>Works where {@value #DIRECTORY} names the directory for those files, as it does in a build by Maven, which runs each
- * class as a plan of its own. Elsewhere, as in an IDE or under {@code bin/test}, everything is printed as it comes.
+ * <p>Works where {@value #DIRECTORY} names the directory for those files, as it does in a build by Maven, which runs
+ * each class as a plan of its own. Elsewhere, as in an IDE or under {@code bin/test}, everything is printed as it
+ * comes.
  *
- * <p>The time of each class is appended to the file that {@value #TIMES} names, from which the build lists the slowest classes.
+ * <p>The time of each class is appended to the file that {@value #TIMES} names, from which the build lists the slowest
+ * classes.
  */
 public final class QuietOutput implements TestExecutionListener {
 

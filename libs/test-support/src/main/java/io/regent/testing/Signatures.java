@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Compares public classes with a table in which each line has the name of a class and one of its supertypes or public members. */
+/**
+ * Compares public classes with a table in which each line has the name of a class and one of its supertypes or public
+ * members.
+ */
 public final class Signatures {
     private Signatures() {}
 

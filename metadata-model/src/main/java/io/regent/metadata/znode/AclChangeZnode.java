@@ -7,8 +7,8 @@ import java.util.Optional;
 
 /**
  * {@code /kafka-acl-changes/acl_changes_NNNNNNNNNN} and {@code /kafka-acl-extended-changes/acl_changes_NNNNNNNNNN},
- * sequential: notify brokers of a resource whose access control entries changed. The first contain {@code TYPE:NAME}, the
- * others JSON.
+ * sequential: notify brokers of a resource whose access control entries changed. The first contain {@code TYPE:NAME},
+ * the others JSON.
  */
 public final class AclChangeZnode {
 

@@ -6,7 +6,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** {@code /regent/marks}: the brokers in maintenance and the drained ones. Commands write it, with a check of its version. */
+/**
+ * {@code /regent/marks}: the brokers in maintenance and the drained ones. Commands write it, with a check of its
+ * version.
+ */
 public final class BrokerMarksZnode {
     public static final String PATH = "/regent/marks";
 

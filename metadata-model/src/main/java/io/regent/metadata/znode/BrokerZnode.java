@@ -129,8 +129,8 @@ public final class BrokerZnode {
     }
 
     /**
-     * The fields of a registration in the order of the JSON. How to interpret them depends on the version, which may come
-     * last.
+     * The fields of a registration in the order of the JSON. How to interpret them depends on the version, which may
+     * come last.
      */
     private static final class Draft {
         private final String path;

@@ -3,8 +3,9 @@ package io.regent.metadata.znode;
 import java.nio.charset.StandardCharsets;
 
 /**
- * {@code /regent/commits}, persistent. Each transaction of a Regent controller's commits raises its {@code dataVersion}, so the
- * controller can read how many have taken effect. The data names the term that wrote last, and is only compared.
+ * {@code /regent/commits}, persistent. Each transaction of a Regent controller's commits raises its
+ * {@code dataVersion}, so the controller can read how many have taken effect. The data names the term that wrote last,
+ * and is only compared.
  */
 public final class CommitCountZnode {
 

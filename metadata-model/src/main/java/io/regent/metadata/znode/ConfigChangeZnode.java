@@ -3,7 +3,10 @@ package io.regent.metadata.znode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** {@code /config/changes/config_change_NNNNNNNNNN}, sequential: notifies brokers of an entity whose configuration changed. */
+/**
+ * {@code /config/changes/config_change_NNNNNNNNNN}, sequential: notifies brokers of an entity whose configuration
+ * changed.
+ */
 public final class ConfigChangeZnode {
 
     /** The parent of all notifications. */
@@ -14,7 +17,10 @@ public final class ConfigChangeZnode {
 
     private static final int FORMAT_VERSION = 2;
 
-    /** Kafka's brokers log an error for an unknown type of entity, but skip data that is not JSON. So a group's notification is plain text. */
+    /**
+     * Kafka's brokers log an error for an unknown type of entity, but skip data that is not JSON. So a group's
+     * notification is plain text.
+     */
     private static final String OF_GROUP = "groups/";
 
     private ConfigChangeZnode() {}

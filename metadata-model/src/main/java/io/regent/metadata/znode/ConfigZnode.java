@@ -9,8 +9,8 @@ import java.util.TreeMap;
 /**
  * {@code /config/TYPE/NAME}: the configuration overrides of a topic, broker, client, user, IP address or group.
  *
- * <p>Names are as in the path: percent-encoded if they contain special characters, {@link #DEFAULT_ENTITY} for the default of
- * a type, and {@code NAME/clients/CLIENT} for a client of a user.
+ * <p>Names are as in the path: percent-encoded if they contain special characters, {@link #DEFAULT_ENTITY} for the
+ * default of a type, and {@code NAME/clients/CLIENT} for a client of a user.
  */
 public final class ConfigZnode {
 
@@ -23,8 +23,8 @@ public final class ConfigZnode {
     private static final int FORMAT_VERSION = 1;
 
     /**
-     * The data of a topic without overrides, as most topics have it. Comparing with it saves a node that has just started the
-     * parsing of thousands of znodes.
+     * The data of a topic without overrides, as most topics have it. Comparing with it saves a node that has just
+     * started the parsing of thousands of znodes.
      */
     private static final byte[] NO_OVERRIDES = PlainJson.token("{\"version\":1,\"config\":{}}");
 

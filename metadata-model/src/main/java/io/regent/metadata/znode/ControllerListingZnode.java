@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * {@code /brokers/ids/N}, ephemeral, of an active controller that is no broker. Kafka up to 2.8 reads the controller's address
- * there. It is a {@link BrokerZnode} that begins with one more field, which Kafka ignores.
+ * {@code /brokers/ids/N}, ephemeral, of an active controller that is no broker. Kafka up to 2.8 reads the controller's
+ * address there. It is a {@link BrokerZnode} that begins with one more field, which Kafka ignores.
  */
 public final class ControllerListingZnode {
     private static final String START = "{\"regent_controller_only\":true,";
@@ -29,7 +29,10 @@ public final class ControllerListingZnode {
         return (START + new String(registration, StandardCharsets.UTF_8).substring(1)).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Whether this data of a child of {@code /brokers/ids}, which may be null, is a listing and so not a broker's registration. */
+    /**
+     * Whether this data of a child of {@code /brokers/ids}, which may be null, is a listing and so not a broker's
+     * registration.
+     */
     public static boolean matches(byte[] data) {
         return data != null && new String(data, StandardCharsets.UTF_8).startsWith(START);
     }

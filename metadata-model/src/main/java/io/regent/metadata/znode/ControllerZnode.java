@@ -21,7 +21,9 @@ public final class ControllerZnode {
      */
     public record Content(int brokerId, long timestampMs, int kraftControllerEpoch) {
 
-        /** Whether a KRaft controller wrote it. Then the znode is persistent, and no ZooKeeper-mode node may replace it. */
+        /**
+         * Whether a KRaft controller wrote it. Then the znode is persistent, and no ZooKeeper-mode node may replace it.
+         */
         public boolean isKRaft() {
             return kraftControllerEpoch > NO_KRAFT;
         }

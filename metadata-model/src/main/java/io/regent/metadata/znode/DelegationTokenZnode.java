@@ -23,7 +23,8 @@ public final class DelegationTokenZnode {
      * A token.
      *
      * @param owner the principal that it authenticates, percent-encoded as {@code User%3Aalice}
-     * @param requester the principal that requested it (KIP-373), encoded likewise; the owner in formats before version 3
+     * @param requester the principal that requested it (KIP-373), encoded likewise; the owner in formats before version
+     *     3
      * @param renewers the principals that may renew it, encoded likewise
      */
     public record Content(String tokenId, String owner, String requester, List<String> renewers, Lifetime lifetime) {}

@@ -127,7 +127,10 @@ final class Fields {
         return replicas;
     }
 
-    /** A list of broker ids without validation: the controller validates them later, and reports what is wrong with them. */
+    /**
+     * A list of broker ids without validation: the controller validates them later, and reports what is wrong with
+     * them.
+     */
     Replicas uncheckedReplicas() throws IOException, BadZnodeException {
         return brokerIds(Integer.MIN_VALUE);
     }

@@ -5,7 +5,9 @@ import io.regent.metadata.Replicas;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** {@code /regent/former-orders}: see {@link io.regent.metadata.Operations#formerOrders}. Only the controller writes it. */
+/**
+ * {@code /regent/former-orders}: see {@link io.regent.metadata.Operations#formerOrders}. Only the controller writes it.
+ */
 public final class FormerOrdersZnode {
     public static final String PATH = "/regent/former-orders";
 

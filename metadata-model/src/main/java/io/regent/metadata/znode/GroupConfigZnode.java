@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * {@code /config/groups/NAME}: the overrides of a group, in the format of {@link ConfigZnode}. The name is the percent-encoded group id. A long
- * id is replaced by its hash, and stored under the key {@code group.id}.
+ * {@code /config/groups/NAME}: the overrides of a group, in the format of {@link ConfigZnode}. The name is the
+ * percent-encoded group id. A long id is replaced by its hash, and stored under the key {@code group.id}.
  */
 public final class GroupConfigZnode {
     /** An id may have 32 KB, and the names of all children must fit into one of ZooKeeper's responses. */

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** {@code /regent/healing}: the dead brokers, and what healing does about them. The active controller writes it, with a check of its version. */
+/**
+ * {@code /regent/healing}: the dead brokers, and what healing does about them. The active controller writes it, with a
+ * check of its version.
+ */
 public final class HealingZnode {
     public static final String PATH = "/regent/healing";
     private static final int FORMAT_VERSION = 1;

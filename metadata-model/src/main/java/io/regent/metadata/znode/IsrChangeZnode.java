@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * {@code /isr_change_notification/isr_change_NNNNNNNNNN}, sequential: notifies the controller of partitions whose leaders
- * wrote the ISR themselves, as brokers without AlterPartition (KIP-497) do.
+ * {@code /isr_change_notification/isr_change_NNNNNNNNNN}, sequential: notifies the controller of partitions whose
+ * leaders wrote the ISR themselves, as brokers without AlterPartition (KIP-497) do.
  */
 public final class IsrChangeZnode {
 

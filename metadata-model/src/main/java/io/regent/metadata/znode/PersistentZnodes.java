@@ -2,7 +2,9 @@ package io.regent.metadata.znode;
 
 import java.util.List;
 
-/** The znodes without data that every Kafka broker creates at its start if they are missing, as parents of all others. */
+/**
+ * The znodes without data that every Kafka broker creates at its start if they are missing, as parents of all others.
+ */
 public final class PersistentZnodes {
 
     /** The source of generated broker ids: the znode's {@code dataVersion} after a write. */

@@ -5,9 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads JSON as controllers write it: without spaces, escapes and large numbers. Anything else is left to {@link Fields},
- * which also reports errors. It exists for speed: a cluster has hundreds of thousands of such znodes, and a node that has
- * just started reads them with code that is not JIT-compiled yet. Used within one call, by one thread.
+ * Reads JSON as controllers write it: without spaces, escapes and large numbers. Anything else is left to
+ * {@link Fields}, which also reports errors. It exists for speed: a cluster has hundreds of thousands of such znodes,
+ * and a node that has just started reads them with code that is not JIT-compiled yet. Used within one call, by one
+ * thread.
  */
 final class PlainJson {
 
@@ -94,7 +95,9 @@ final class PlainJson {
         return replicas.hasDuplicates() ? null : replicas;
     }
 
-    /** The string that comes next; null if there is none, or one with other characters than letters, digits and signs. */
+    /**
+     * The string that comes next; null if there is none, or one with other characters than letters, digits and signs.
+     */
     String text() {
         if (!takes('"')) {
             return null;

@@ -12,7 +12,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.TreeSet;
 
-/** {@code /regent/progress}: the progress and status of the last plan that a controller has begun. Only the controller writes it. */
+/**
+ * {@code /regent/progress}: the progress and status of the last plan that a controller has begun. Only the controller
+ * writes it.
+ */
 public final class PlanProgressZnode {
     public static final String PATH = "/regent/progress";
 

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * {@code /regent/plan}, the head of the plan, and {@code /regent/moves/ID/N}, its moves in chunks. The chunks are written first and
- * never change; the controller deletes them when the plan ends.
+ * {@code /regent/plan}, the head of the plan, and {@code /regent/moves/ID/N}, its moves in chunks. The chunks are
+ * written first and never change; the controller deletes them when the plan ends.
  */
 public final class PlanZnodes {
     public static final String HEAD = "/regent/plan";

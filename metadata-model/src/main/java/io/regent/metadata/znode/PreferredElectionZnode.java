@@ -4,7 +4,9 @@ import io.regent.metadata.PartitionId;
 import java.util.Collection;
 import java.util.List;
 
-/** {@code /admin/preferred_replica_election}: the partitions for which an old tool requests a preferred leader election. */
+/**
+ * {@code /admin/preferred_replica_election}: the partitions for which an old tool requests a preferred leader election.
+ */
 public final class PreferredElectionZnode {
 
     public static final String PATH = "/admin/preferred_replica_election";

@@ -6,8 +6,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The field {@code locks}: names of things that only one process can hold at a time, and that the process which wrote the znode holds
- * until it ends. A broker writes it into its {@link RegistrationMarkZnode}, and a controller-only node into its registration.
+ * The field {@code locks}: names of things that only one process can hold at a time, and that the process which wrote
+ * the znode holds until it ends. A broker writes it into its {@link RegistrationMarkZnode}, and a controller-only node
+ * into its registration.
  */
 public final class ProcessLocksField {
 

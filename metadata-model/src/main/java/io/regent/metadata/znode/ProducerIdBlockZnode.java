@@ -21,7 +21,10 @@ public final class ProducerIdBlockZnode {
         });
     }
 
-    /** Reads a block. The znode has no data until the first block is allocated, which gives {@link ProducerIdBlock#NONE}. */
+    /**
+     * Reads a block. The znode has no data until the first block is allocated, which gives
+     * {@link ProducerIdBlock#NONE}.
+     */
     public static ProducerIdBlock decode(byte[] data) throws BadZnodeException {
         if (data == null || data.length == 0) {
             return ProducerIdBlock.NONE;

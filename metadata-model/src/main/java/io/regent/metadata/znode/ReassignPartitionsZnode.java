@@ -35,8 +35,8 @@ public final class ReassignPartitionsZnode {
     }
 
     /**
-     * The target replicas by partition. Impossible lists, such as an empty one, are included, so that they do not block the
-     * others. If a partition occurs twice, the last entry counts, as in Kafka.
+     * The target replicas by partition. Impossible lists, such as an empty one, are included, so that they do not block
+     * the others. If a partition occurs twice, the last entry counts, as in Kafka.
      */
     public static SortedMap<PartitionId, Replicas> decode(byte[] data) throws BadZnodeException {
         return Json.read(PATH, data, json -> targets(new Fields(PATH, json)));

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Registrations of Regent's nodes that Kafka's znodes have no place for. Ephemeral, in the format of {@link BrokerZnode};
- * Kafka's nodes and tools ignore them.
+ * Registrations of Regent's nodes that Kafka's znodes have no place for. Ephemeral, in the format of
+ * {@link BrokerZnode}; Kafka's nodes and tools ignore them.
  */
 public final class RegentNodeZnodes {
 

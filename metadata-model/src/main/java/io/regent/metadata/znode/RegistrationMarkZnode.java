@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code /regent/registrations/ID-NUMBER}: the mark of a Regent broker's registration. It is ephemeral and created in the same
- * transaction as the registration, so both have the same czxid.
+ * {@code /regent/registrations/ID-NUMBER}: the mark of a Regent broker's registration. It is ephemeral and created in
+ * the same transaction as the registration, so both have the same czxid.
  */
 public final class RegistrationMarkZnode {
 

@@ -8,14 +8,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The names of the znodes by which Regent's nodes report silent ones. They are ephemeral and empty, so that one listing reads them all;
- * Kafka's nodes and tools ignore them.
+ * The names of the znodes by which Regent's nodes report silent ones. They are ephemeral and empty, so that one listing
+ * reads them all; Kafka's nodes and tools ignore them.
  *
- * <p>{@code /regent/silence/3} says that node 3 is a witness, which reports silence. {@code /regent/silence/v2-3-2-5h} is its report in
- * format 2: it gets no responses from the nodes 2 and 5, and the host of 5 accepts connections.
+ * <p>{@code /regent/silence/3} says that node 3 is a witness, which reports silence. {@code /regent/silence/v2-3-2-5h}
+ * is its report in format 2: it gets no responses from the nodes 2 and 5, and the host of 5 accepts connections.
  *
- * <p>Format 1 is only read. It has a znode for each silent node, with its broker epoch: {@code /regent/silence/3-2-4711}. A node that
- * knows only that format ignores the newer reports and counts their witnesses, so it reaches fewer verdicts, never more.
+ * <p>Format 1 is only read. It has a znode for each silent node, with its broker epoch:
+ * {@code /regent/silence/3-2-4711}. A node that knows only that format ignores the newer reports and counts their
+ * witnesses, so it reaches fewer verdicts, never more.
  */
 public final class SilenceZnodes {
 

@@ -5,8 +5,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * {@code /regent/throttles}: which parts of the throttles in {@code /config} are the controller's. It is written together with each of
- * them, and exists only while there are any.
+ * {@code /regent/throttles}: which parts of the throttles in {@code /config} are the controller's. It is written
+ * together with each of them, and exists only while there are any.
  */
 public final class ThrottlesZnode {
     public static final String PATH = "/regent/throttles";

@@ -15,8 +15,8 @@ import java.util.function.Function;
  * {@code /brokers/topics/TOPIC}: a topic's id and replica assignments. Version 3 is written, or 2 for a topic without
  * an id, as by Kafka before 2.8. Version 1 (partitions only) is read too.
  *
- * <p>Partitions are written in the order of their numbers. Kafka writes them in the order of a hash table, and no reader
- * depends on it.
+ * <p>Partitions are written in the order of their numbers. Kafka writes them in the order of a hash table, and no
+ * reader depends on it.
  */
 public final class TopicZnode {
 
@@ -24,8 +24,8 @@ public final class TopicZnode {
     public static final String PARENT = "/brokers/topics";
 
     /**
-     * Partition numbers from here on are rejected, so that a mistyped one cannot allocate gigabytes. A znode has room for far
-     * fewer.
+     * Partition numbers from here on are rejected, so that a mistyped one cannot allocate gigabytes. A znode has room
+     * for far fewer.
      */
     static final int MAX_PARTITIONS = 1_000_000;
 
@@ -92,8 +92,8 @@ public final class TopicZnode {
     }
 
     /**
-     * The same as {@link #content} for a topic in the usual form that is not being reassigned; null if {@link #content} must
-     * parse it.
+     * The same as {@link #content} for a topic in the usual form that is not being reassigned; null if {@link #content}
+     * must parse it.
      */
     static Content usualContent(PlainJson json) {
         TopicId id = null;

@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * A parsed JSON object whose fields are read by name, each with a check of its type and an error that names it. For znodes that are read
- * rarely; {@link Fields} is faster. Immutable.
+ * A parsed JSON object whose fields are read by name, each with a check of its type and an error that names it. For
+ * znodes that are read rarely; {@link Fields} is faster. Immutable.
  */
 final class Tree {
     private final String path;

@@ -13,7 +13,10 @@ public interface RunningCluster extends AutoCloseable {
     /** Where clients reach the brokers, those that are down included: {@code host:port,...}. */
     String bootstrapServers();
 
-    /** The settings with which Kafka's Java clients connect as this user, or as the admin, without {@code bootstrap.servers}. */
+    /**
+     * The settings with which Kafka's Java clients connect as this user, or as the admin, without
+     * {@code bootstrap.servers}.
+     */
     Map<String, String> clientSettings(Optional<String> user);
 
     /** The value of {@code zookeeper.connect}. */

@@ -7,7 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLogger;
 
-/** Writes the brokers' log lines through the test's SLF4J, of any version, or to standard error if that has no provider. Thread-safe. */
+/**
+ * Writes the brokers' log lines through the test's SLF4J, of any version, or to standard error if that has no provider.
+ * Thread-safe.
+ */
 public final class TestLog {
     private static final String PREFIX = "io.regent.";
 

@@ -16,8 +16,8 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 /**
- * Runs one full collection when the heap has grown, by a start or a takeover, and the node is idle again. G1 by itself would keep that
- * memory until much is allocated again.
+ * Runs one full collection when the heap has grown, by a start or a takeover, and the node is idle again. G1 by itself
+ * would keep that memory until much is allocated again.
  *
  * <p>One thread of its own. Equal -Xms and -Xmx, or {@code -XX:+DisableExplicitGC}, turn it off.
  */

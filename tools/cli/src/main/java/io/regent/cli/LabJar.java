@@ -14,7 +14,8 @@ import java.util.ServiceLoader;
 /**
  * Loads the commands of the module {@code lab} from its jar, which is beside that of this module and on no class path.
  *
- * <p>A class loader is used because servers and drills share one class archive, and an archive fits one class path only.
+ * <p>A class loader is used because servers and drills share one class archive, and an archive fits one class path
+ * only.
  */
 final class LabJar {
     private static final ClassLoader LOADER = loader();

@@ -12,9 +12,11 @@ import org.apache.kafka.common.config.ConfigException;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a server does differently as a system service, whose data must last and whose manager restarts it after a failure.
+ * What a server does differently as a system service, whose data must last and whose manager restarts it after a
+ * failure.
  *
- * @param enabled whether the server is such a service. The units of the Debian package say so with {@code REGENT_SERVICE=true}.
+ * @param enabled whether the server is such a service. The units of the Debian package say so with
+ *     {@code REGENT_SERVICE=true}.
  */
 record Service(boolean enabled) {
     private static final List<Path> TEMPORARY = List.of(Path.of("/tmp"), Path.of("/var/tmp"), Path.of("/dev/shm"));
@@ -35,7 +37,10 @@ record Service(boolean enabled) {
         return new Service(Boolean.parseBoolean(System.getenv("REGENT_SERVICE")));
     }
 
-    /** @throws InvalidFile in place of the parser's exception, if this is a service and only an operator can remove the cause */
+    /**
+     * @throws InvalidFile in place of the parser's exception, if this is a service and only an operator can remove the
+     *     cause
+     */
     <T> T parse(Supplier<T> parser) {
         try {
             return parser.get();
@@ -44,7 +49,9 @@ record Service(boolean enabled) {
         }
     }
 
-    /** Parsing asks name servers and config providers, which may be unavailable for a while, as after a power failure. */
+    /**
+     * Parsing asks name servers and config providers, which may be unavailable for a while, as after a power failure.
+     */
     private static boolean mayBeTemporary(RuntimeException e) {
         return e.getMessage().contains(AbstractConfig.CONFIG_PROVIDERS_CONFIG + " failed")
                 || Throwables.getCausalChain(e).stream().anyMatch(UnknownHostException.class::isInstance);

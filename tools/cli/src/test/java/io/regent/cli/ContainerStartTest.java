@@ -11,7 +11,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code dist/container/start} runs in a container, with a {@code regent} that only prints its arguments and saves its environment. */
+/**
+ * What {@code dist/container/start} runs in a container, with a {@code regent} that only prints its arguments and saves
+ * its environment.
+ */
 class ContainerStartTest {
     private static final Path SCRIPT = Path.of("../..", "dist", "container", "start");
     private static final List<String> BROKER = List.of("broker", "/opt/regent/server.properties");

@@ -6,7 +6,10 @@ import com.tngtech.archunit.junit.ArchTest;
 import io.regent.testing.MainClasses;
 import io.regent.testing.PackageOrder;
 
-/** Code that starts nodes does not depend on commands, and groups of commands depend on each other in one direction only. */
+/**
+ * Code that starts nodes does not depend on commands, and groups of commands depend on each other in one direction
+ * only.
+ */
 @AnalyzeClasses(packages = "io.regent.lab", importOptions = MainClasses.class)
 class LayersTest {
 

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Tables of the commands, options and JSON fields of the released commits, which {@code docs/reference/compatibility.md} promises to keep. If a
- * test fails, change the product, not the table.
+ * Tables of the commands, options and JSON fields of the released commits, which
+ * {@code docs/reference/compatibility.md} promises to keep. If a test fails, change the product, not the table.
  */
 public final class PromisedTable {
     private PromisedTable() {}

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A certificate authority in a directory, for clusters on one machine and for tests. The JDK's {@code keytool} makes keys and
- * certificates, in about a second each. One thread at a time.
+ * A certificate authority in a directory, for clusters on one machine and for tests. The JDK's {@code keytool} makes
+ * keys and certificates, in about a second each. One thread at a time.
  */
 public final class LocalAuthority {
     /** A private key with its certificate chain. */
@@ -90,7 +90,10 @@ public final class LocalAuthority {
         return authority;
     }
 
-    /** Issues a certificate for this machine's loopback names. The subject is a distinguished name, such as {@code CN=broker}. */
+    /**
+     * Issues a certificate for this machine's loopback names. The subject is a distinguished name, such as
+     * {@code CN=broker}.
+     */
     public Identity issue(String subject) throws IOException {
         return issue(subject, LOOPBACK_NAMES, Validity.TEN_YEARS);
     }

@@ -22,8 +22,9 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The security of a cluster on one machine: its certificate and its random passwords in a directory, and the settings that follow
- * from them. Clients and brokers log in by SCRAM over TLS, ACLs decide what a user may do, and ZooKeeper has TLS and a login.
+ * The security of a cluster on one machine: its certificate and its random passwords in a directory, and the settings
+ * that follow from them. Clients and brokers log in by SCRAM over TLS, ACLs decide what a user may do, and ZooKeeper
+ * has TLS and a login.
  *
  * <p>Immutable; any thread. Most of the returned settings hold passwords.
  */
@@ -205,7 +206,10 @@ public final class LocalSecurity {
         return Map.of(prefix.toLowerCase(Locale.ROOT) + ".sasl.jaas.config", scramEntry(BROKER));
     }
 
-    /** The settings with which brokers and commands connect to a ZooKeeper that has the {@link #zooKeeperServerSettings}. */
+    /**
+     * The settings with which brokers and commands connect to a ZooKeeper that has the
+     * {@link #zooKeeperServerSettings}.
+     */
     public Map<String, String> zooKeeperClientSettings() {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("zookeeper.ssl.client.enable", "true");

@@ -49,7 +49,10 @@ public final class LocalUsers implements AutoCloseable {
         return call("read " + path, () -> curator.checkExists().forPath(path)) != null;
     }
 
-    /** Lets a user produce and consume with all topics, groups and transactional ids, and create topics. Replaces the ACLs on {@code *}. */
+    /**
+     * Lets a user produce and consume with all topics, groups and transactional ids, and create topics. Replaces the
+     * ACLs on {@code *}.
+     */
     public void allowApplication(String user) throws IOException {
         for (Map.Entry<String, List<String>> resource : APPLICATION_OPERATIONS.entrySet()) {
             List<AclZnode.Entry> entries = resource.getValue().stream()

@@ -10,8 +10,9 @@ import java.util.stream.Stream;
 /**
  * Which names a request may use for this server.
  *
- * <p>A page of a foreign site can have its name resolve to this server's address (DNS rebinding). The browser then lets it read the
- * server's responses, but sends that name. IP addresses cannot be forged this way, and are always allowed. Immutable; any thread.
+ * <p>A page of a foreign site can have its name resolve to this server's address (DNS rebinding). The browser then lets
+ * it read the server's responses, but sends that name. IP addresses cannot be forged this way, and are always allowed.
+ * Immutable; any thread.
  */
 record AllowedHosts(Set<String> names) {
     static AllowedHosts of(String configured, Set<String> advertised) {

@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/** Serves a broker's metrics, its health, the cluster as JSON and the live page, with the JDK's HTTP server. Thread-safe. */
+/**
+ * Serves a broker's metrics, its health, the cluster as JSON and the live page, with the JDK's HTTP server.
+ * Thread-safe.
+ */
 public final class HttpAdminEndpoint implements AdminEndpoint {
     /** Connections that wait to be accepted. */
     private static final int BACKLOG = 50;

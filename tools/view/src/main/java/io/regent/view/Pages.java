@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves the paths of the admin endpoint. Any thread.
  *
- * <p>It is read-only: methods other than GET and HEAD are rejected. Other sites can neither read the responses, as no header allows
- * it, nor show the page in a frame.
+ * <p>It is read-only: methods other than GET and HEAD are rejected. Other sites can neither read the responses, as no
+ * header allows it, nor show the page in a frame.
  */
 final class Pages implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Pages.class);
@@ -158,7 +158,9 @@ final class Pages implements HttpHandler {
         }
     }
 
-    /** Writes JSON for the parameters of a request; throws {@link IllegalArgumentException} for one that cannot be used. */
+    /**
+     * Writes JSON for the parameters of a request; throws {@link IllegalArgumentException} for one that cannot be used.
+     */
     @FunctionalInterface
     private interface Json {
         void write(OutputStream out, Map<String, String> parameters) throws IOException;

@@ -11,10 +11,12 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads of the admin endpoint. The JDK's server reads each request on the thread that will serve it, so a client that pauses holds
- * one. When too many do, the oldest loses its connection. As a filter, this class learns when a request is complete.
+ * The threads of the admin endpoint. The JDK's server reads each request on the thread that will serve it, so a client
+ * that pauses holds one. When too many do, the oldest loses its connection. As a filter, this class learns when a
+ * request is complete.
  *
- * <p>They are platform threads, since on Java 21 the server would block the carriers of all virtual threads of the process. Thread-safe.
+ * <p>They are platform threads, since on Java 21 the server would block the carriers of all virtual threads of the
+ * process. Thread-safe.
  */
 final class RequestThreads extends Filter implements Executor, AutoCloseable {
     /** A healthy client's request is complete within a round trip or two, so it is never the oldest of so many. */

@@ -13,7 +13,10 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
-/** Lets the JDK's HTTPS server, which wants one fixed {@link SSLContext}, use the broker's engines and so its renewed certificates. */
+/**
+ * Lets the JDK's HTTPS server, which wants one fixed {@link SSLContext}, use the broker's engines and so its renewed
+ * certificates.
+ */
 final class SuppliedEngines extends HttpsConfigurator {
     private final Supplier<SSLEngine> engines;
 
@@ -22,7 +25,10 @@ final class SuppliedEngines extends HttpsConfigurator {
         this.engines = engines;
     }
 
-    /** Without this, the server would replace the configured protocols, ciphers and client authentication by the JDK's defaults. */
+    /**
+     * Without this, the server would replace the configured protocols, ciphers and client authentication by the JDK's
+     * defaults.
+     */
     @Override
     public void configure(HttpsParameters parameters) {
         parameters.setSSLParameters(engines.get().getSSLParameters());

@@ -69,7 +69,9 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.utils.Utils;
 
-/** The brokers of a {@link FakeCluster}. They answer from what the test has set, and record each request. Thread-safe. */
+/**
+ * The brokers of a {@link FakeCluster}. They answer from what the test has set, and record each request. Thread-safe.
+ */
 public final class FakeBrokers implements BrokerAccess {
     public static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
     public static final long DISK_BYTES = 1_000_000_000;
@@ -99,7 +101,10 @@ public final class FakeBrokers implements BrokerAccess {
     public final Queue<Sent> sent = new ConcurrentLinkedQueue<>();
     public final AtomicInteger openClients = new AtomicInteger();
 
-    /** Brokers that do not respond until they are removed from here; that refuse connections; that load groups; with a failed disk. */
+    /**
+     * Brokers that do not respond until they are removed from here; that refuse connections; that load groups; with a
+     * failed disk.
+     */
     public final Set<Integer> hung = ConcurrentHashMap.newKeySet();
 
     public final Set<Integer> refusing = ConcurrentHashMap.newKeySet();
@@ -141,7 +146,10 @@ public final class FakeBrokers implements BrokerAccess {
                         .setMembers(List.of(member)));
     }
 
-    /** Makes a group a streams group that reads "orders". Its member "one" has these active tasks, which are to become standby tasks. */
+    /**
+     * Makes a group a streams group that reads "orders". Its member "one" has these active tasks, which are to become
+     * standby tasks.
+     */
     public void upgradeToStreams(String group, List<Integer> active) {
         var member = new StreamsGroupDescribeResponseData.Member().setMemberId("one");
         var tasks = new StreamsGroupDescribeResponseData.TaskIds()

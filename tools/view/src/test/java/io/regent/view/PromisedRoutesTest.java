@@ -31,7 +31,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A script that was written for a released commit finds every HTTP route, and every field of the JSON with its type. */
+/**
+ * A script that was written for a released commit finds every HTTP route, and every field of the JSON with its type.
+ */
 class PromisedRoutesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final List<String> JSON_ROUTES = List.of(

@@ -30,7 +30,9 @@ final class ServedCluster implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
     private AdminEndpoint.Running endpoint;
 
-    /** Loads the classes of all readings. On a busy machine that takes longer than a first request waits for its values. */
+    /**
+     * Loads the classes of all readings. On a busy machine that takes longer than a first request waits for its values.
+     */
     static void loadClasses() throws Exception {
         try (ServedCluster served = new ServedCluster()) {
             served.addTopic(FakeBrokers.OFFSETS, 1);

@@ -233,7 +233,9 @@ class WatchedClusterIT {
         }
     }
 
-    /** A line for each series of any broker: its name, its type and the names of its labels. A quantile keeps its value. */
+    /**
+     * A line for each series of any broker: its name, its type and the names of its labels. A quantile keeps its value.
+     */
     static Set<String> series() throws Exception {
         Set<String> series = new TreeSet<>();
         for (BrokerProcess broker : BROKER_PROCESSES) {

@@ -17,14 +17,14 @@ import java.util.TreeSet;
  *
  * @param image where the states, the live brokers and their endpoints are read; newer than each set's commit at most by
  *     what later commits of the same step announce anyway
- * @param leaderAndIsr by broker id, the partitions that it must lead or follow; sets that cover the whole cluster are computed on
- *     first use, and may turn out to be empty
+ * @param leaderAndIsr by broker id, the partitions that it must lead or follow; sets that cover the whole cluster are
+ *     computed on first use, and may turn out to be empty
  * @param newReplicas which replicas of {@code leaderAndIsr} never led or followed before ({@code isNew})
  * @param stopReplicas by broker id, the replicas that it must stop
  * @param updateMetadata by broker id, the partitions whose metadata changed; with an empty set the request names only
  *     the controller and the live brokers
- * @param complete the brokers that now have the full state: those that have just started, and all brokers at the end of a term's
- *     first step
+ * @param complete the brokers that now have the full state: those that have just started, and all brokers at the end of
+ *     a term's first step
  */
 public record Announcements(
         ClusterImage image,

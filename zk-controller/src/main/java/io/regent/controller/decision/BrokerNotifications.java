@@ -27,8 +27,8 @@ import java.util.TreeSet;
  *
  * <ul>
  *   <li>A leader, a leader epoch or a replica set changed: LeaderAndIsr to the live replicas, UpdateMetadata to all.
- *   <li>A replica was removed by a reassignment: StopReplica to it, which deletes its log; again if its broker restarts before
- * deleting it.
+ *   <li>A replica was removed by a reassignment: StopReplica to it, which deletes its log; again if its broker restarts
+ *       before deleting it.
  *   <li>A leader wrote a state itself: UpdateMetadata to all.
  *   <li>A broker has lost a log directory: LeaderAndIsr of all it holds, whose response names what is gone.
  *   <li>Only the ISR changed: UpdateMetadata to all; the leader learns it from the response to its AlterPartition.
@@ -66,7 +66,10 @@ public final class BrokerNotifications {
 
     private final SortedMap<Integer, PartitionSet.Builder> announcedReplicas = new TreeMap<>();
 
-    /** @param unregistered the active controller if it is a controller-only node: it holds no replicas, but gets metadata */
+    /**
+     * @param unregistered the active controller if it is a controller-only node: it holds no replicas, but gets
+     *     metadata
+     */
     BrokerNotifications(Decision decision, OptionalInt unregistered) {
         this.delta = decision.delta();
         this.before = delta.before();
@@ -103,8 +106,9 @@ public final class BrokerNotifications {
     }
 
     /**
-     * What brokers may be sent of a term's first decision before any of it is durable: the partitions that it leaves as they are
-     * stored. The term before may have stored them without announcing them. If it changes no topic, that is the complete state.
+     * What brokers may be sent of a term's first decision before any of it is durable: the partitions that it leaves as
+     * they are stored. The term before may have stored them without announcing them. If it changes no topic, that is
+     * the complete state.
      */
     public static Announcements stored(Decision first, OptionalInt unregistered) {
         BrokerNotifications notifications = new BrokerNotifications(first, unregistered);
@@ -199,7 +203,10 @@ public final class BrokerNotifications {
                     after.state(number));
         }
 
-        /** Whether the replicas changed, or those that are being added or removed. A removed replica that has stopped changes nothing. */
+        /**
+         * Whether the replicas changed, or those that are being added or removed. A removed replica that has stopped
+         * changes nothing.
+         */
         boolean isAssignmentChanged() {
             return !assignmentBefore.withStopping(Replicas.NONE).equals(assignment.withStopping(Replicas.NONE));
         }
@@ -278,7 +285,10 @@ public final class BrokerNotifications {
         }
     }
 
-    /** The partitions of the started brokers that this step has not changed. The other brokers still list those replicas as offline. */
+    /**
+     * The partitions of the started brokers that this step has not changed. The other brokers still list those replicas
+     * as offline.
+     */
     private PartitionSet backOnline() {
         PartitionSet.Builder partitions = PartitionSet.builder();
         for (int broker : started) {

@@ -7,7 +7,9 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Something that the controller needs to know from one registration of a broker. It changes nothing there. Immutable. */
+/**
+ * Something that the controller needs to know from one registration of a broker. It changes nothing there. Immutable.
+ */
 public sealed interface BrokerQuery {
 
     int brokerId();
@@ -15,7 +17,8 @@ public sealed interface BrokerQuery {
     long brokerEpoch();
 
     /**
-     * Where the broker's logs of these partitions end. The response is {@link Event.LogEndsReceived}, at once or in parts.
+     * Where the broker's logs of these partitions end. The response is {@link Event.LogEndsReceived}, at once or in
+     * parts.
      *
      * @param number distinguishes the responses to this query from those to earlier ones
      */

@@ -7,10 +7,11 @@ import java.util.List;
  *
  * @param writes go in one multi; may be empty
  * @param announcements to be sent when these writes, and those of the decision's commits before this one, are durable
- * @param followersOnly whether it only writes states of partitions that keep their leader; it may wait until the new leaders are announced
+ * @param followersOnly whether it only writes states of partitions that keep their leader; it may wait until the new
+ *     leaders are announced
  * @param pause the time that brokers get to carry it out, before the next one is written
- * @param afterAllBefore whether it may be written only when all earlier commits are durable: it checks no version that would make
- *     it fail along with them
+ * @param afterAllBefore whether it may be written only when all earlier commits are durable: it checks no version that
+ *     would make it fail along with them
  */
 public record Commit(
         List<Write> writes, Announcements announcements, boolean followersOnly, Pause pause, boolean afterAllBefore) {

@@ -24,10 +24,10 @@ import java.util.stream.Stream;
  * decision, by one thread.
  *
  * <p>The active controller and the live brokers are announced first, as this needs no write. Topics follow, each before
- * its partitions. The coordinators' topics go first, and idle topics last. In each of
- * these groups, the partitions that get a new leader precede the others. Then come
- * the requested reassignments, deleted topics, the known brokers, the cluster-wide znodes, and the admin requests and
- * notifications that are handled. All other announcements follow, and last the throttles and progress of a plan.
+ * its partitions. The coordinators' topics go first, and idle topics last. In each of these groups, the partitions that
+ * get a new leader precede the others. Then come the requested reassignments, deleted topics, the known brokers, the
+ * cluster-wide znodes, and the admin requests and notifications that are handled. All other announcements follow, and
+ * last the throttles and progress of a plan.
  */
 public final class Commits implements Iterator<Commit> {
 
@@ -113,7 +113,9 @@ public final class Commits implements Iterator<Commit> {
                 .iterator();
     }
 
-    /** Whether the decision reacts to a failure with more changes than fit into one commit, so that their order matters. */
+    /**
+     * Whether the decision reacts to a failure with more changes than fit into one commit, so that their order matters.
+     */
     public static boolean isLargeFailover(Decision decision) {
         return decision.delta().partitions().size() > WriteLimits.MAX_COMMIT_WRITES
                 && decision.response().isEmpty()

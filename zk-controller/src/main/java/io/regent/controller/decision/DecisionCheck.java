@@ -14,8 +14,8 @@ import java.util.TreeMap;
 /**
  * Checks the partition states that a step decided, before they are written to ZooKeeper or sent to brokers. Pure.
  *
- * <p>A state that the step left as it was is not checked: another client may have written it. The cost follows the number of
- * touched partitions.
+ * <p>A state that the step left as it was is not checked: another client may have written it. The cost follows the
+ * number of touched partitions.
  */
 public final class DecisionCheck {
 

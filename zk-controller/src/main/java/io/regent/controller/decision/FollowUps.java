@@ -14,11 +14,13 @@ import java.util.TreeSet;
 /**
  * What follows from a step that the difference of its images does not show. Immutable.
  *
- * @param statesToAnnounce partitions whose state another client wrote: it is sent to all brokers, though nothing is written
- * @param brokersToQuery live brokers that are sent a LeaderAndIsr of all their replicas, as their response names those that are offline
+ * @param statesToAnnounce partitions whose state another client wrote: it is sent to all brokers, though nothing is
+ *     written
+ * @param brokersToQuery live brokers that are sent a LeaderAndIsr of all their replicas, as their response names those
+ *     that are offline
  * @param queries to be sent when the decision is durable
- * @param timeoutTick present if a log comparison began to wait: after {@code ControllerSettings.recoveryTimeoutMs} the controller
- *     needs an {@link Event.ComparisonsTimedOut} with this tick
+ * @param timeoutTick present if a log comparison began to wait: after {@code ControllerSettings.recoveryTimeoutMs} the
+ *     controller needs an {@link Event.ComparisonsTimedOut} with this tick
  * @param restarted the brokers whose new registration may be stored as known only after all states of the decision
  * @param throttles all that are wanted from now on; empty to leave them as they are
  * @param znodesToDelete admin requests and notifications that are handled: they are deleted when all else is written

@@ -6,8 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Which of the replicas in a LeaderAndIsr are new ({@code isNew}): their brokers may create a log
- * for them also while a log directory is offline. Immutable.
+ * Which of the replicas in a LeaderAndIsr are new ({@code isNew}): their brokers may create a log for them also while a
+ * log directory is offline. Immutable.
  *
  * @param partitions the partitions that never had a leader before: all of their replicas are new
  * @param added by broker id, the partitions that a reassignment brings to it

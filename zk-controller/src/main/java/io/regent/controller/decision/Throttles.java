@@ -26,8 +26,8 @@ public record Throttles(SortedMap<String, Map<String, String>> configs) {
     }
 
     /**
-     * Data flows from whichever old replica leads, so all of them are throttled as leaders. As followers only the new ones are, since an old
-     * one that falls behind must be able to catch up.
+     * Data flows from whichever old replica leads, so all of them are throttled as leaders. As followers only the new
+     * ones are, since an old one that falls behind must be able to catch up.
      *
      * @param brokers those that get the rate
      */

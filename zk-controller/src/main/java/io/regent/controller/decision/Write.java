@@ -83,7 +83,9 @@ public sealed interface Write {
         }
     }
 
-    /** Deletes a znode and whatever is below it, children first; the store expands it. A missing znode is not an error. */
+    /**
+     * Deletes a znode and whatever is below it, children first; the store expands it. A missing znode is not an error.
+     */
     record DeleteTree(String path) implements Write {}
 
     /**

@@ -6,12 +6,14 @@ public final class WriteLimits {
     /** The bytes of one znode: below jute.maxbuffer's default of 1,048,575, less path, ACL and the rest of a multi. */
     public static final int MAX_ZNODE_BYTES = 900_000;
 
-    /** A partition takes at least nine bytes in its topic's znode, so a larger topic is rejected without encoding it. */
+    /**
+     * A partition takes at least nine bytes in its topic's znode, so a larger topic is rejected without encoding it.
+     */
     public static final int MAX_TOPIC_PARTITIONS = MAX_ZNODE_BYTES / 9;
 
     /**
-     * The bytes of one multi: half of the default. The rest is for what is not counted: the chroot, and the creator's identities,
-     * which the server adds to the ACL of each new znode.
+     * The bytes of one multi: half of the default. The rest is for what is not counted: the chroot, and the creator's
+     * identities, which the server adds to the ACL of each new znode.
      */
     public static final int MAX_COMMIT_BYTES = 512 * 1024;
 

@@ -97,7 +97,9 @@ public final class ZnodeChanges {
         return topic.isPresent() ? topic.get().state(partition) : PartitionState.NONE;
     }
 
-    /** Deletes a whole topic, or only a deletion marker that is invalid or has reappeared. The marker is deleted last. */
+    /**
+     * Deletes a whole topic, or only a deletion marker that is invalid or has reappeared. The marker is deleted last.
+     */
     static List<Write> deletes(String name, ClusterDelta delta) {
         boolean topicBefore = delta.before().topic(name).isPresent();
         boolean topicAfter = delta.after().topic(name).isPresent();

@@ -6,15 +6,15 @@ import java.net.NoRouteToHostException;
 import java.net.SocketException;
 
 /**
- * What a failed connection attempt shows about the peer. Determined by the exception's class only, since its text depends on the
- * system's language.
+ * What a failed connection attempt shows about the peer. Determined by the exception's class only, since its text
+ * depends on the system's language.
  */
 enum ConnectFailure {
     /** The peer's kernel is alive, and no process listens. */
     REFUSED,
     /**
-     * The connection was accepted and reset at once. Usually the listener was closed in between, as when a process is dying, but a
-     * network problem of this machine looks the same.
+     * The connection was accepted and reset at once. Usually the listener was closed in between, as when a process is
+     * dying, but a network problem of this machine looks the same.
      */
     RESET,
     /** No response: the host or the network may be at fault. */

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits how often this node reports the same peer as dead, so that wrong reports cannot keep the cluster busy. Beyond the limit only
- * the peer's ZooKeeper session counts. Used by one thread.
+ * Limits how often this node reports the same peer as dead, so that wrong reports cannot keep the cluster busy. Beyond
+ * the limit only the peer's ZooKeeper session counts. Used by one thread.
  */
 final class DeathReportLimit {
 

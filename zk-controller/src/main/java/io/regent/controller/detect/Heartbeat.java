@@ -50,7 +50,10 @@ final class Heartbeat {
     private boolean presumedDead;
 
     private boolean silent;
-    /** Whether the peer's host has accepted a connection during this silence. It stays set when the host's backlog fills up. */
+    /**
+     * Whether the peer's host has accepted a connection during this silence. It stays set when the host's backlog fills
+     * up.
+     */
     private boolean accepts;
 
     /** Whether the peer has rejected the last connection, so that no response is due until the next attempt. */
@@ -182,8 +185,9 @@ final class Heartbeat {
     }
 
     /**
-     * A login may take longer than the timeout, on either side, so each of its steps restarts the timeouts. That holds only while no heartbeat could be sent: a broker's network
-     * threads may complete handshakes while its request threads hang.
+     * A login may take longer than the timeout, on either side, so each of its steps restarts the timeouts. That holds
+     * only while no heartbeat could be sent: a broker's network threads may complete handshakes while its request
+     * threads hang.
      */
     private void followHandshakes(long nowMs) {
         boolean onWatched = watched != null && Handshake.takeProgress(watched);

@@ -12,8 +12,8 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * Encodes a heartbeat, which is an ApiVersions request in its oldest version, and detects responses to it. Any Kafka broker responds to
- * it without authentication. The content of the response is ignored.
+ * Encodes a heartbeat, which is an ApiVersions request in its oldest version, and detects responses to it. Any Kafka
+ * broker responds to it without authentication. The content of the response is ignored.
  */
 final class HeartbeatFrame {
 
@@ -27,7 +27,10 @@ final class HeartbeatFrame {
 
     private HeartbeatFrame() {}
 
-    /** Encoded with the first heartbeat, not earlier: Kafka's classes take long to load, which would delay the first connections. */
+    /**
+     * Encoded with the first heartbeat, not earlier: Kafka's classes take long to load, which would delay the first
+     * connections.
+     */
     private static final class EncodedRequest {
         private static final byte[] BYTES = encode();
     }

@@ -3,10 +3,12 @@ package io.regent.controller.detect;
 import java.util.OptionalLong;
 
 /**
- * What a peer's responses to heartbeats show: when the next one is due, and whether the peer hangs or is silent. Immutable and pure.
+ * What a peer's responses to heartbeats show: when the next one is due, and whether the peer hangs or is silent.
+ * Immutable and pure.
  *
- * <p>A heartbeat that gets no response is repeated on a second connection, as the first one may be broken in between. A process that
- * hangs has a living kernel, which accepts that connection. A silent peer may hang, but its host or network may have failed as well.
+ * <p>A heartbeat that gets no response is repeated on a second connection, as the first one may be broken in between. A
+ * process that hangs has a living kernel, which accepts that connection. A silent peer may hang, but its host or
+ * network may have failed as well.
  *
  * @param hasResponded whether the peer has ever responded. A process that is still starting has not
  * @param respondedMs when it last responded, or when it was first watched
@@ -39,7 +41,10 @@ record HeartbeatState(boolean hasResponded, long respondedMs, OptionalLong waiti
                 : new HeartbeatState(hasResponded, respondedMs, OptionalLong.of(nowMs), acceptedMs);
     }
 
-    /** A second connection was accepted, and a heartbeat was sent on it. Another one may replace it while responses are missing. */
+    /**
+     * A second connection was accepted, and a heartbeat was sent on it. Another one may replace it while responses are
+     * missing.
+     */
     HeartbeatState accepted(long nowMs) {
         return acceptedMs.isPresent()
                 ? this
@@ -91,7 +96,10 @@ record HeartbeatState(boolean hasResponded, long respondedMs, OptionalLong waiti
         return isSilent(nowMs + timeoutMs / REST_DIVISOR, timeoutMs);
     }
 
-    /** Whether a second connection was accepted, and so long ago that a peer that has just come back would have responded. */
+    /**
+     * Whether a second connection was accepted, and so long ago that a peer that has just come back would have
+     * responded.
+     */
     boolean acceptsWithoutResponding(long nowMs, long timeoutMs) {
         return isMissing(acceptedMs, nowMs, timeoutMs / REST_DIVISOR);
     }

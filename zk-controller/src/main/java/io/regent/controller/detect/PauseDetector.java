@@ -1,8 +1,8 @@
 package io.regent.controller.detect;
 
 /**
- * Detects that this process itself was paused, from a tick that comes much too late. Peers must not be blamed for responses that were
- * due meanwhile. Used by one thread.
+ * Detects that this process itself was paused, from a tick that comes much too late. Peers must not be blamed for
+ * responses that were due meanwhile. Used by one thread.
  */
 final class PauseDetector {
 

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps two connections open to the process behind one registration of a peer, and reports when that process is dead. It keeps
- * connecting to a dead peer, and reports it alive when it responds.
+ * Keeps two connections open to the process behind one registration of a peer, and reports when that process is dead.
+ * It keeps connecting to a dead peer, and reports it alive when it responds.
  *
  * <p>Confined to its event loop.
  */

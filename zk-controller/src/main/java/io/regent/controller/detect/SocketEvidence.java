@@ -36,8 +36,8 @@ record SocketEvidence(int open, long closedMs, boolean closedTogether, int refus
     static final long ONE_MOMENT_MS = 1_000;
 
     /**
-     * The second connection is opened this long after the first, so that a broker does not close both as idle at the same time. No
-     * usable broker closes connections that were idle for less than this.
+     * The second connection is opened this long after the first, so that a broker does not close both as idle at the
+     * same time. No usable broker closes connections that were idle for less than this.
      */
     static final long STAGGER_MS = 2_000;
 
@@ -62,7 +62,10 @@ record SocketEvidence(int open, long closedMs, boolean closedTogether, int refus
         return new SocketEvidence(open - 1, nowMs, wasLast && (withTheOther || ageMs < STAGGER_MS), refusals);
     }
 
-    /** An established connection closed because TLS or the login failed. A running process did that, so it is no sign of a death. */
+    /**
+     * An established connection closed because TLS or the login failed. A running process did that, so it is no sign of
+     * a death.
+     */
     SocketEvidence rejected() {
         return new SocketEvidence(open - 1, closedMs, false, 0);
     }

@@ -24,11 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link PeerWatch} that keeps two TCP connections open to each peer: when a process dies, its kernel closes both at once and
- * refuses new ones. Heartbeats also detect a peer that hangs or is silent.
+ * A {@link PeerWatch} that keeps two TCP connections open to each peer: when a process dies, its kernel closes both at
+ * once and refuses new ones. Heartbeats also detect a peer that hangs or is silent.
  *
- * <p>Any thread may call it. It has one event loop of its own. Without heartbeats, requests are only sent in a roll call, and to a
- * peer that was reported dead.
+ * <p>Any thread may call it. It has one event loop of its own. Without heartbeats, requests are only sent in a roll
+ * call, and to a peer that was reported dead.
  */
 public final class SocketPeerWatch implements PeerWatch {
 
@@ -247,8 +247,8 @@ public final class SocketPeerWatch implements PeerWatch {
     }
 
     /**
-     * While its own disk has stalled, this node treats itself as paused, and finds no further peer silent or hanging. The peers may share
-     * that disk's fate, and must not declare each other dead. Any thread.
+     * While its own disk has stalled, this node treats itself as paused, and finds no further peer silent or hanging.
+     * The peers may share that disk's fate, and must not declare each other dead. Any thread.
      */
     public void setStalled(boolean now) {
         stalled = now;

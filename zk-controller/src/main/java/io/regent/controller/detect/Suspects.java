@@ -4,14 +4,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The nodes whose last connection closed a moment ago: they may be dead, and ZooKeeper cannot know it yet. No decision depends on it;
- * callers may wait a moment before they respond. Any thread.
+ * The nodes whose last connection closed a moment ago: they may be dead, and ZooKeeper cannot know it yet. No decision
+ * depends on it; callers may wait a moment before they respond. Any thread.
  */
 final class Suspects {
 
     /**
-     * How long a node stays suspect. By then a dead node has been replaced, or the failover takes a whole session timeout, which
-     * is too long to wait.
+     * How long a node stays suspect. By then a dead node has been replaced, or the failover takes a whole session
+     * timeout, which is too long to wait.
      */
     static final long FRESH_MS = 1_000;
 

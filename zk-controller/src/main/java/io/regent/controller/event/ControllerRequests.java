@@ -190,7 +190,8 @@ public final class ControllerRequests {
     public record AllocateProducerIds(int brokerId, long brokerEpoch) implements Event.Request {}
 
     /**
-     * Enable features or begin to disable them (KIP-584), all or none. The response is {@link ControllerResponse.FeaturesUpdated}.
+     * Enable features or begin to disable them (KIP-584), all or none. The response is
+     * {@link ControllerResponse.FeaturesUpdated}.
      *
      * @param controllers the registered controller-only nodes
      * @param groupsWithMembers the groups that are known to use each feature
@@ -206,7 +207,8 @@ public final class ControllerRequests {
     public record FeatureUpdate(String name, int level, boolean allowsDowngrade) {}
 
     /**
-     * Finish or cancel the disabling of features, if the brokers' reports allow it. The response is {@link ControllerResponse.DisablingProgress}.
+     * Finish or cancel the disabling of features, if the brokers' reports allow it. The response is
+     * {@link ControllerResponse.DisablingProgress}.
      *
      * @param reports by broker id
      */

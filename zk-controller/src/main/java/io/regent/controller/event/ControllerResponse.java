@@ -20,7 +20,8 @@ public sealed interface ControllerResponse {
     /**
      * How the creation of one topic ended.
      *
-     * @param id the new topic's id; {@link TopicId#NONE} when refused or only validated, or if the cluster has no topic ids
+     * @param id the new topic's id; {@link TopicId#NONE} when refused or only validated, or if the cluster has no topic
+     *     ids
      * @param assignments where its partitions are, by number; empty when refused
      * @param config its overrides; empty when refused
      */

@@ -125,8 +125,8 @@ public sealed interface Event {
     }
 
     /**
-     * Topic znodes that have changed, from one read, including this term's own writes. A queued event is not superseded, since
-     * each holds only changes.
+     * Topic znodes that have changed, from one read, including this term's own writes. A queued event is not
+     * superseded, since each holds only changes.
      */
     record TopicsObserved(List<ObservedTopic> topics) implements Event {
         public TopicsObserved {
@@ -142,12 +142,12 @@ public sealed interface Event {
     /**
      * A topic's znode as it was read.
      *
-     * @param idBefore the id, or else the provisional id, that the znode of this name had at the reading before; {@link TopicId#NONE}
-     *     when there was no valid znode
+     * @param idBefore the id, or else the provisional id, that the znode of this name had at the reading before;
+     *     {@link TopicId#NONE} when there was no valid znode
      * @param found the topic as its znode and its configuration hold it, without states of partitions; empty when it is
      *     gone
-     * @param newId a provisional id, chosen at the edge, for a topic that has no id: the same at each reading of the same znode. Else
-     *     {@link TopicId#NONE}, as where the znode is invalid and must not be written
+     * @param newId a provisional id, chosen at the edge, for a topic that has no id: the same at each reading of the
+     *     same znode. Else {@link TopicId#NONE}, as where the znode is invalid and must not be written
      */
     record ObservedTopic(String name, TopicId idBefore, Optional<TopicImage> found, TopicId newId) {
         /** Whether the topic's znode exists but cannot be parsed. */
@@ -162,8 +162,8 @@ public sealed interface Event {
      * @param brokerEpoch the epoch of the broker when it responded; a response with a stale epoch is ignored
      * @param accepted the partitions that it serves now
      * @param inFailedLogDirectory the partitions for which it returned KAFKA_STORAGE_ERROR
-     * @param refused the partitions that it will not serve for another reason, which does not go away by itself: it holds
-     *     the log of another topic of that name, say
+     * @param refused the partitions that it will not serve for another reason, which does not go away by itself: it
+     *     holds the log of another topic of that name, say
      */
     record LeaderAndIsrResponseReceived(
             int brokerId,
@@ -188,8 +188,10 @@ public sealed interface Event {
      * A broker responded to a StopReplica request that deletes replicas.
      *
      * @param brokerEpoch the epoch of the broker when it responded; a response with a stale epoch is ignored
-     * @param deleted the partitions whose log is gone; those that failed are left out, and stopped again when it restarts
-     * @param inFailedLogDirectory the partitions whose log could not be deleted for that reason; the broker does not serve them
+     * @param deleted the partitions whose log is gone; those that failed are left out, and stopped again when it
+     *     restarts
+     * @param inFailedLogDirectory the partitions whose log could not be deleted for that reason; the broker does not
+     *     serve them
      */
     record StopReplicaResponseReceived(
             int brokerId, long brokerEpoch, PartitionSet deleted, PartitionSet inFailedLogDirectory) implements Event {
@@ -220,8 +222,8 @@ public sealed interface Event {
     /**
      * A broker responded to a {@code BrokerQuery.Settings}.
      *
-     * @param minIsr its {@code min.insync.replicas} without dynamic overrides, or {@link
-     *     io.regent.metadata.KnownBrokers#UNKNOWN_MIN_ISR} if it refuses to report it
+     * @param minIsr its {@code min.insync.replicas} without dynamic overrides, or
+     *     {@link io.regent.metadata.KnownBrokers#UNKNOWN_MIN_ISR} if it refuses to report it
      */
     record SettingsReceived(int brokerId, long brokerEpoch, int minIsr) implements Event {
         @Override
@@ -289,7 +291,10 @@ public sealed interface Event {
     /** What {@code /feature} holds. */
     record FeaturesObserved(ZnodeCopy<FinalizedFeatures> features) implements Event {}
 
-    /** Each live broker has reported its {@code inter.broker.protocol.version}. Repeated after each change of the live brokers. */
+    /**
+     * Each live broker has reported its {@code inter.broker.protocol.version}. Repeated after each change of the live
+     * brokers.
+     */
     record ProtocolObserved(ProtocolLevel lowest) implements Event {}
 
     /** The waits of log comparisons that began at this tick or before are over. See {@code FollowUps.timeoutTick}. */

@@ -6,8 +6,8 @@ import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Operations;
 
 /**
- * What ZooKeeper holds for a new term about earlier ones, besides the image. Another controller may have changed partition states since
- * any of it was written. Immutable.
+ * What ZooKeeper holds for a new term about earlier ones, besides the image. Another controller may have changed
+ * partition states since any of it was written. Immutable.
  *
  * @param operations what controllers have stored of them: neither marks nor a head
  * @param isWritable whether the znode of the known brokers exists, so that the term can keep it current

@@ -30,7 +30,10 @@ public record BrokerSurvey(
     public static final String INTER_BROKER_PROTOCOL = "security.inter.broker.protocol";
     public static final String MIGRATION = "zookeeper.metadata.migration.enable";
 
-    /** The version of Produce that came with Kafka 3.7, the first release that caps {@code min.insync.replicas} at the number of replicas. */
+    /**
+     * The version of Produce that came with Kafka 3.7, the first release that caps {@code min.insync.replicas} at the
+     * number of replicas.
+     */
     public static final int PRODUCE_VERSION_WITH_CAPPED_MIN_ISR = 10;
 
     /** A range of request versions, including both ends. */
@@ -95,7 +98,10 @@ public record BrokerSurvey(
         return !apis.isEmpty() && (!apis.containsKey(key) || apis.get(key).max() < version);
     }
 
-    /** Whether the broker is known to refuse {@code acks=all} for a partition with fewer replicas than {@code min.insync.replicas}. */
+    /**
+     * Whether the broker is known to refuse {@code acks=all} for a partition with fewer replicas than
+     * {@code min.insync.replicas}.
+     */
     public boolean hasUncappedMinIsr() {
         return lacks(ApiKeys.PRODUCE, PRODUCE_VERSION_WITH_CAPPED_MIN_ISR);
     }

@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Judges from the surveys of the brokers whether a node can serve them. A running node and {@code regent check} both use it. */
+/**
+ * Judges from the surveys of the brokers whether a node can serve them. A running node and {@code regent check} both
+ * use it.
+ */
 public final class Fitness {
 
     public static final String KRAFT_MIGRATION = "kraft-migration";

@@ -36,7 +36,9 @@ public record HealingDecision(
      */
     public static final long SETTLE_MS = 3_000;
 
-    /** The least time until a plan that was cancelled, or moved nothing, is tried again: enough for an operator to act. */
+    /**
+     * The least time until a plan that was cancelled, or moved nothing, is tried again: enough for an operator to act.
+     */
     static final long RETRY_MS = 30 * 60_000;
 
     /**
@@ -81,7 +83,10 @@ public record HealingDecision(
                 cancelReason);
     }
 
-    /** Whether a new term must wait {@link #SETTLE_MS} before it decides: it learns of failed directories only from the brokers' responses. */
+    /**
+     * Whether a new term must wait {@link #SETTLE_MS} before it decides: it learns of failed directories only from the
+     * brokers' responses.
+     */
     public static boolean needsSettledTerm(HealingReport stored) {
         return stored.dead().values().stream().anyMatch(DeadBroker::isDirectory);
     }

@@ -25,10 +25,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Sends the announcements of one term to one registration of a broker. One request is in flight at a time, since brokers process them
- * in order. After a lost connection the same request is sent again, which does no harm if the broker has already processed it. If the
- * broker changes its address, everything unsent goes to the new one. A connection that may
- * still work is closed only when its successor is ready. The channel to a suspected broker keeps trying, but nobody waits for it.
+ * Sends the announcements of one term to one registration of a broker. One request is in flight at a time, since
+ * brokers process them in order. After a lost connection the same request is sent again, which does no harm if the
+ * broker has already processed it. If the broker changes its address, everything unsent goes to the new one. A
+ * connection that may still work is closed only when its successor is ready. The channel to a suspected broker keeps
+ * trying, but nobody waits for it.
  *
  * <p>The controller's loop calls the methods; everything else runs on the channel's event loop, which never blocks.
  */
@@ -55,12 +56,15 @@ final class BrokerChannel {
     static final long YIELD_MS = 20;
 
     /**
-     * The longest time for which the metadata of new partitions waits for their leaders, so that clients see a new topic even if a
-     * leader hangs.
+     * The longest time for which the metadata of new partitions waits for their leaders, so that clients see a new
+     * topic even if a leader hangs.
      */
     static final long MAX_UNSERVED_MS = 1_000;
 
-    /** How often a request is repeated that Kafka 2.4 or 2.5 failed to process; {@link #BACKOFF} spreads that over 1.5 seconds. */
+    /**
+     * How often a request is repeated that Kafka 2.4 or 2.5 failed to process; {@link #BACKOFF} spreads that over 1.5
+     * seconds.
+     */
     static final int MAX_REPEATS = 5;
 
     private final Term term;
@@ -495,9 +499,9 @@ final class BrokerChannel {
     }
 
     /**
-     * Whether metadata waits until the other brokers have theirs. This node gets a large amount of metadata last,
-     * since applying it competes with the controller for processors. But a node with replicas has clients, which wait
-     * for its metadata to find the new leaders.
+     * Whether metadata waits until the other brokers have theirs. This node gets a large amount of metadata last, since
+     * applying it competes with the controller for processors. But a node with replicas has clients, which wait for its
+     * metadata to find the new leaders.
      */
     private boolean yieldsToOthers() {
         return isOwn() && outbox.hasMuchMetadata() && !outbox.brokerHasReplicas();
@@ -507,7 +511,10 @@ final class BrokerChannel {
         return brokerId == term.controllerId();
     }
 
-    /** Waits until no announcements arrive and the other brokers have acknowledged theirs, or for a bounded time; then sends the metadata. */
+    /**
+     * Waits until no announcements arrive and the other brokers have acknowledged theirs, or for a bounded time; then
+     * sends the metadata.
+     */
     private void awaitQuiet() {
         if (awaitingQuiet) {
             return;

@@ -146,7 +146,10 @@ public final class BrokerChannels implements BrokerLink {
         hasBrokers |= !live.isEmpty();
     }
 
-    /** Connects to this node's own broker and disconnects, since the first connection of a JVM is by far its slowest. Any thread. */
+    /**
+     * Connects to this node's own broker and disconnects, since the first connection of a JVM is by far its slowest.
+     * Any thread.
+     */
     public void warmUp(BrokerRegistration self) {
         BrokerTransport.EventLoop loop = transport.nextLoop();
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -309,7 +312,10 @@ public final class BrokerChannels implements BrokerLink {
         }
     }
 
-    /** The new partitions of each topic whose leaders are all connected, so that their first LeaderAndIsr will soon be acknowledged. */
+    /**
+     * The new partitions of each topic whose leaders are all connected, so that their first LeaderAndIsr will soon be
+     * acknowledged.
+     */
     private PartitionSet unserved(Announcements announcements) {
         PartitionSet created = announcements.newReplicas().partitions();
         if (created.isEmpty() || !announcements.complete().isEmpty()) {
@@ -328,7 +334,9 @@ public final class BrokerChannels implements BrokerLink {
         return unserved.build();
     }
 
-    /** These new partitions have their leader, so the other leaders of their topics may get their metadata. Any thread. */
+    /**
+     * These new partitions have their leader, so the other leaders of their topics may get their metadata. Any thread.
+     */
     private void led(PartitionSet partitions, ClusterImage image) {
         Map<Integer, PartitionSet.Builder> byLeader = new TreeMap<>();
         partitions.forEachTopic((topic, numbers) -> image.topic(topic).stream()

@@ -9,11 +9,11 @@ import java.util.function.IntSupplier;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
 /**
- * The JMX beans of the channel to one broker, under Kafka's names: how many partitions wait, and how long they had waited when a request
- * was sent.
+ * The JMX beans of the channel to one broker, under Kafka's names: how many partitions wait, and how long they had
+ * waited when a request was sent.
  *
- * <p>Updated and opened on the channel's event loop, in any order. Registering beans takes longer than sending the first requests, so the
- * beans are opened later, and earlier measurements are kept until then. Closed by any thread.
+ * <p>Updated and opened on the channel's event loop, in any order. Registering beans takes longer than sending the
+ * first requests, so the beans are opened later, and earlier measurements are kept until then. Closed by any thread.
  */
 final class ChannelMetrics {
 

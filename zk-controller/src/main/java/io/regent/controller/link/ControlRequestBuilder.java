@@ -29,7 +29,8 @@ import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataE
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * Builds LeaderAndIsr, UpdateMetadata and StopReplica requests with the same content as Kafka 3.9's controller. Pure; any thread.
+ * Builds LeaderAndIsr, UpdateMetadata and StopReplica requests with the same content as Kafka 3.9's controller. Pure;
+ * any thread.
  */
 final class ControlRequestBuilder {
 

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The deletions of topics that were announced in one term, numbered from 0, and how many of them each broker has confirmed. A broker
- * keeps its metadata when it registers again, and the complete state names no topic that is gone, so its next channel takes the missed
- * deletions from here. Any thread.
+ * The deletions of topics that were announced in one term, numbered from 0, and how many of them each broker has
+ * confirmed. A broker keeps its metadata when it registers again, and the complete state names no topic that is gone,
+ * so its next channel takes the missed deletions from here. Any thread.
  */
 final class DeletedTopics {
 
@@ -57,7 +57,10 @@ final class DeletedTopics {
         return from >= to ? List.of() : List.copyOf(deletions.subMap(from, to).values());
     }
 
-    /** How many deletions the broker has confirmed; none if it is new in this term, since it may have been away when the term began. */
+    /**
+     * How many deletions the broker has confirmed; none if it is new in this term, since it may have been away when the
+     * term began.
+     */
     synchronized long confirmedBy(int brokerId) {
         return confirmed.getOrDefault(brokerId, 0L);
     }

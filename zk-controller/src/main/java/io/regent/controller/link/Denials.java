@@ -12,7 +12,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Warns of the queries that brokers deny, once for each broker and right, however often they are repeated. Any thread. */
+/**
+ * Warns of the queries that brokers deny, once for each broker and right, however often they are repeated. Any thread.
+ */
 final class Denials {
 
     private record Denial(int brokerId, Right right) {}

@@ -9,15 +9,16 @@ import java.util.function.IntSupplier;
 /**
  * Warms up the JIT on a standby controller. Interpreted, a first takeover takes several times as long as any later one.
  *
- * <p>Each node simulates takeovers of a small cluster when it has just started, which takes about a second of one core, and of a
- * large one when the real cluster is large: HotSpot's second compiler needs long for loops over many partitions,
- * and producers would wait for it in a real takeover. Any thread may start and close it; it runs on its own.
+ * <p>Each node simulates takeovers of a small cluster when it has just started, which takes about a second of one core,
+ * and of a large one when the real cluster is large: HotSpot's second compiler needs long for loops over many
+ * partitions, and producers would wait for it in a real takeover. Any thread may start and close it; it runs on its
+ * own.
  */
 public final class JitWarmUp implements AutoCloseable {
 
     /**
-     * HotSpot's first compiler takes a method after about 200 calls. Each run makes several decisions and requests, so this many
-     * compile their code. More would only compete with a failover that follows the start closely.
+     * HotSpot's first compiler takes a method after about 200 calls. Each run makes several decisions and requests, so
+     * this many compile their code. More would only compete with a failover that follows the start closely.
      */
     private static final int SMALL_RUNS = 80;
 

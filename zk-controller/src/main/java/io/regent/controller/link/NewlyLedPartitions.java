@@ -4,8 +4,8 @@ import io.regent.metadata.PartitionSet;
 import java.util.List;
 
 /**
- * Tracks when a broker starts to serve the new partitions that it leads: after it has acknowledged both their LeaderAndIsr and their
- * UpdateMetadata. Only then does it accept produce requests. Used by one thread.
+ * Tracks when a broker starts to serve the new partitions that it leads: after it has acknowledged both their
+ * LeaderAndIsr and their UpdateMetadata. Only then does it accept produce requests. Used by one thread.
  */
 final class NewlyLedPartitions {
 

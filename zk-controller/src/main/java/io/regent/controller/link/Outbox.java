@@ -60,7 +60,10 @@ final class Outbox {
                 return halvesOf(topics, half -> new UpdateMetadata(image, half));
             }
 
-            /** Whether both have the same content for any broker. May be false for equal content, as images are not compared deeply. */
+            /**
+             * Whether both have the same content for any broker. May be false for equal content, as images are not
+             * compared deeply.
+             */
             @SuppressWarnings(
                     "ReferenceEquality") // Compare by identity; deep comparison is expensive and rarely helps.
             boolean hasSameContent(UpdateMetadata other) {
@@ -131,7 +134,9 @@ final class Outbox {
     /** The metadata to send. A partition that is marked as new here is unknown to the broker. */
     private final PendingStates metadata = new PendingStates();
 
-    /** The metadata of deleted topics. It is kept apart, since a new topic of the same name may have fewer partitions. */
+    /**
+     * The metadata of deleted topics. It is kept apart, since a new topic of the same name may have fewer partitions.
+     */
     private final PendingStates deletions = new PendingStates();
 
     private final PendingStops stops = new PendingStops();
@@ -151,17 +156,15 @@ final class Outbox {
     private int sentBeforeLeaderAndIsr;
     private Kind turn = Kind.LEADER_AND_ISR;
 
-    /**
-     * @param maxBytes the approximate size limit of a request
-     */
+    /** @param maxBytes the approximate size limit of a request */
     Outbox(int brokerId, int maxBytes) {
         this.brokerId = brokerId;
         this.maxBytes = maxBytes;
     }
 
     /**
-     * The broker has just started. It is sent no partitions until the complete state is queued; then all metadata, and after that one
-     * LeaderAndIsr with all its replicas.
+     * The broker has just started. It is sent no partitions until the complete state is queued; then all metadata, and
+     * after that one LeaderAndIsr with all its replicas.
      */
     void brokerHasNoState() {
         brokerHasNoState = true;
@@ -182,7 +185,9 @@ final class Outbox {
         return brokerHasNoState && !complete;
     }
 
-    /** Queues this broker's part of an announcement. It replaces older states of the same partitions that still wait. */
+    /**
+     * Queues this broker's part of an announcement. It replaces older states of the same partitions that still wait.
+     */
     void add(Announcements announcements) {
         add(announcements, PartitionSet.EMPTY);
     }
@@ -268,7 +273,10 @@ final class Outbox {
         return leaderAndIsr.size() + metadata.size() + deletions.size() + stops.size();
     }
 
-    /** Whether enough metadata was queued since the last quiet period to keep a broker busy for long, and some still waits. */
+    /**
+     * Whether enough metadata was queued since the last quiet period to keep a broker busy for long, and some still
+     * waits.
+     */
     boolean hasMuchMetadata() {
         return metadataSinceQuiet >= MUCH_METADATA && (!metadata.isEmpty() || hasDeletions());
     }
@@ -339,7 +347,10 @@ final class Outbox {
         return taken.isEmpty() ? Optional.empty() : Optional.of(new Batch.LeaderAndIsr(newest, taken));
     }
 
-    /** What must precede the next LeaderAndIsr: deletions of former topics' replicas, and metadata that the broker lacks. */
+    /**
+     * What must precede the next LeaderAndIsr: deletions of former topics' replicas, and metadata that the broker
+     * lacks.
+     */
     private Optional<Batch> takePrerequisites() {
         Optional<Batch> former = stopReplicas(stops.takeOfFormerTopics());
         if (former.isPresent()) {

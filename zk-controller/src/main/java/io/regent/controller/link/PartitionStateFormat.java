@@ -8,8 +8,9 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.utils.ByteUtils;
 
 /**
- * Encodes a partition's state for one kind of control request, in the versions with compact lists. Both kinds begin with the same fields:
- * number, controller epoch, leader, leader epoch, ISR, znode version, replicas. Used by one thread.
+ * Encodes a partition's state for one kind of control request, in the versions with compact lists. Both kinds begin
+ * with the same fields: number, controller epoch, leader, leader epoch, ISR, znode version, replicas. Used by one
+ * thread.
  */
 abstract class PartitionStateFormat {
 

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 /**
  * The partitions whose newest state is still to be sent to a broker.
  *
- * <p>Keeps partitions as bits for each topic, so that even a change of the whole cluster needs little memory for a slow broker. Used by
- * one thread.
+ * <p>Keeps partitions as bits for each topic, so that even a change of the whole cluster needs little memory for a slow
+ * broker. Used by one thread.
  */
 final class PendingStates {
 
@@ -21,7 +21,10 @@ final class PendingStates {
     private int size;
     /** How many of them are new to the broker. */
     private int newCount;
-    /** The topic at which the next {@link #take} starts, so that frequent changes of the first topics do not starve the last ones. */
+    /**
+     * The topic at which the next {@link #take} starts, so that frequent changes of the first topics do not starve the
+     * last ones.
+     */
     private String next = "";
 
     boolean isEmpty() {
@@ -36,7 +39,8 @@ final class PendingStates {
      * Adds partitions. Older states of them are replaced, but a partition that was new stays new.
      *
      * @param newPartitions the partitions that are new to the broker; those that are not added are ignored
-     * @param held the partitions to hold back until they are {@link #release released}; those that are not added are ignored
+     * @param held the partitions to hold back until they are {@link #release released}; those that are not added are
+     *     ignored
      */
     void add(ClusterImage image, PartitionSet partitions, PartitionSet newPartitions, PartitionSet held) {
         partitions.forEachTopic((name, numbers) -> {

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 /**
  * The StopReplica entries that are still to be sent to a broker. Used by one thread.
  *
- * <p>If a topic was deleted and created again, the old replicas must be deleted before the broker is sent the new topic; afterwards the
- * request would delete the new replicas.
+ * <p>If a topic was deleted and created again, the old replicas must be deleted before the broker is sent the new
+ * topic; afterwards the request would delete the new replicas.
  */
 final class PendingStops {
 
@@ -59,7 +59,9 @@ final class PendingStops {
         }
     }
 
-    /** A LeaderAndIsr for these partitions is queued: waiting entries are outdated, unless they are for a former topic. */
+    /**
+     * A LeaderAndIsr for these partitions is queued: waiting entries are outdated, unless they are for a former topic.
+     */
     void serves(ClusterImage image, PartitionSet partitions) {
         if (entries.isEmpty()) {
             return;

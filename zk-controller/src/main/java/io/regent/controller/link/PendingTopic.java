@@ -16,7 +16,10 @@ final class PendingTopic {
     private final BitSet numbers = new BitSet();
     /** The partitions that are new to the broker. */
     private final BitSet newCount = new BitSet();
-    /** The partitions that are held back. They go together: a producer that saw some of them would put its keys elsewhere. */
+    /**
+     * The partitions that are held back. They go together: a producer that saw some of them would put its keys
+     * elsewhere.
+     */
     private final BitSet held = new BitSet();
 
     /** Those of them that were not released yet. */

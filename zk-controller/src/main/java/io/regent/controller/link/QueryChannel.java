@@ -23,15 +23,18 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Runs the queries of one term against one registration of a broker, and retries them until the broker responds. It has a connection of
- * its own, so that no control request waits for a query, and only while a query is open. Keeps the newest query of each partition, so
- * its size is bounded by their number. Confined to its event loop.
+ * Runs the queries of one term against one registration of a broker, and retries them until the broker responds. It has
+ * a connection of its own, so that no control request waits for a query, and only while a query is open. Keeps the
+ * newest query of each partition, so its size is bounded by their number. Confined to its event loop.
  */
 final class QueryChannel {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueryChannel.class);
 
-    /** The most partitions in one request, so that it keeps neither the broker nor the event loop from other work for long. */
+    /**
+     * The most partitions in one request, so that it keeps neither the broker nor the event loop from other work for
+     * long.
+     */
     static final int MAX_PARTITIONS = 2_000;
 
     /** How soon settings that were denied are asked for again, so that a right that is granted later takes effect. */

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Encodes the batches of an {@link Outbox} as requests to its broker, one after the other. Used by one thread.
  *
- * <p>A batch that cannot be encoded is split until the partition that causes the error is alone, and only that one is left out.
+ * <p>A batch that cannot be encoded is split until the partition that causes the error is alone, and only that one is
+ * left out.
  */
 final class RequestSource {
 
@@ -120,7 +121,10 @@ final class RequestSource {
         };
     }
 
-    /** Only the lowest version's response has names. Later ones have ids alone, and cannot tell topics without one apart. */
+    /**
+     * Only the lowest version's response has names. Later ones have ids alone, and cannot tell topics without one
+     * apart.
+     */
     private static boolean hasAllIds(Outbox.Batch.LeaderAndIsr batch) {
         for (TopicStates topic : batch.topics()) {
             if (!TopicSerializer.id(topic).isPresent()) {

@@ -22,8 +22,8 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * A broker that does not exist: requests to it are encoded as for a real one, but no connection sends them, and it responds that all
- * is done, or was known already. Used by one thread, in a {@link SimulatedTakeover}.
+ * A broker that does not exist: requests to it are encoded as for a real one, but no connection sends them, and it
+ * responds that all is done, or was known already. Used by one thread, in a {@link SimulatedTakeover}.
  */
 final class SimulatedBroker {
 

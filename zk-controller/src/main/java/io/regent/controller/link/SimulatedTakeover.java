@@ -47,11 +47,11 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * Simulates a takeover from a dead controller, a broker's failure and return, and the most frequent requests, so that the JIT has
- * compiled that code before a real cluster needs it.
+ * Simulates a takeover from a dead controller, a broker's failure and return, and the most frequent requests, so that
+ * the JIT has compiled that code before a real cluster needs it.
  *
- * <p>It decides, encodes what ZooKeeper would hold, writes the requests to the brokers that are left, and reads their responses.
- * It touches no ZooKeeper session, connection or metric, and logs at DEBUG at most. One thread.
+ * <p>It decides, encodes what ZooKeeper would hold, writes the requests to the brokers that are left, and reads their
+ * responses. It touches no ZooKeeper session, connection or metric, and logs at DEBUG at most. One thread.
  */
 public final class SimulatedTakeover {
 
@@ -62,8 +62,8 @@ public final class SimulatedTakeover {
     private static final long SCATTER = 0x9E3779B97F4A7C15L;
 
     /**
-     * Rare branches are taken once in this many partitions, so that the JIT compiles them too. Otherwise it omits them or, if the
-     * class archive's profile has them, postpones compiling until they are taken.
+     * Rare branches are taken once in this many partitions, so that the JIT compiles them too. Otherwise it omits them
+     * or, if the class archive's profile has them, postpones compiling until they are taken.
      */
     static final int RARE = 100;
 

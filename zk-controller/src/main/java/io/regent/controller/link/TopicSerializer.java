@@ -13,11 +13,12 @@ import java.util.Set;
 import org.apache.kafka.common.utils.ByteUtils;
 
 /**
- * Encodes the topics of one control request. Their size is computed once; they are written each time that the request is sent.
+ * Encodes the topics of one control request. Their size is computed once; they are written each time that the request
+ * is sent.
  *
- * <p>This does not use Kafka's classes, since a takeover of 200,000 partitions encodes 800,000 states before the JIT compiler has
- * optimized the code. Tests compare every byte with those of Kafka's classes. Deleted topics, and partitions without a state, are left
- * out. Used by one thread.
+ * <p>This does not use Kafka's classes, since a takeover of 200,000 partitions encodes 800,000 states before the JIT
+ * compiler has optimized the code. Tests compare every byte with those of Kafka's classes. Deleted topics, and
+ * partitions without a state, are left out. Used by one thread.
  */
 final class TopicSerializer {
 

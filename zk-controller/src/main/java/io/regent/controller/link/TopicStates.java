@@ -8,7 +8,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/** The partitions of one topic in a request, with the images that have their states. Immutable in effect; any thread. */
+/**
+ * The partitions of one topic in a request, with the images that have their states. Immutable in effect; any thread.
+ */
 final class TopicStates {
 
     private final String name;
@@ -62,7 +64,10 @@ final class TopicStates {
         return !newNumbers.isEmpty();
     }
 
-    /** The same without partitions of a deleted topic, even if a topic of that name was created again. Perhaps none are left. */
+    /**
+     * The same without partitions of a deleted topic, even if a topic of that name was created again. Perhaps none are
+     * left.
+     */
     TopicStates withoutFormerTopic(ClusterImage newest) {
         Optional<TopicId> id = newest.topic(name).map(TopicImage::identity);
         if (images == null && topic.map(TopicImage::identity).equals(id)) {

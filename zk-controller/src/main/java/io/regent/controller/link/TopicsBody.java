@@ -10,9 +10,9 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.utils.ByteUtils;
 
 /**
- * The body of a control request: the topics are encoded by {@link TopicSerializer}, everything around them by Kafka's classes. Topics
- * are encoded a few at a time, when the connection can take them: the first LeaderAndIsr to a broker contains all its replicas, and
- * there may be one in flight for every broker. Used by one thread.
+ * The body of a control request: the topics are encoded by {@link TopicSerializer}, everything around them by Kafka's
+ * classes. Topics are encoded a few at a time, when the connection can take them: the first LeaderAndIsr to a broker
+ * contains all its replicas, and there may be one in flight for every broker. Used by one thread.
  */
 final class TopicsBody implements Iterable<ByteBuffer> {
 

@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Encodes each UpdateMetadata once for all brokers of one version, since only the broker epoch in it differs. The latest ones are kept
- * for brokers that get the same request a moment later.
+ * Encodes each UpdateMetadata once for all brokers of one version, since only the broker epoch in it differs. The
+ * latest ones are kept for brokers that get the same request a moment later.
  *
  * <p>Any thread. Concurrent callers wait for each other, which is faster than encoding the same request twice.
  */
@@ -38,7 +38,9 @@ final class UpdateMetadataCache {
         return Body.of(ApiKeys.UPDATE_METADATA, version, List.of(head, tail(batch, version)));
     }
 
-    /** Discards the kept requests. Called when all brokers have responded, as the next request will be a different one. */
+    /**
+     * Discards the kept requests. Called when all brokers have responded, as the next request will be a different one.
+     */
     synchronized void clear() {
         written.clear();
     }

@@ -14,7 +14,10 @@ final class UpdateMetadataFormat extends PartitionStateFormat {
 
     private static final short FIRST_WITH_TOPIC_IDS = 7;
 
-    /** The offline replicas of each distinct replica list, of which there are few. Valid while no log directory has failed. */
+    /**
+     * The offline replicas of each distinct replica list, of which there are few. Valid while no log directory has
+     * failed.
+     */
     private final IdentityHashMap<Replicas, Replicas> dead = new IdentityHashMap<>();
 
     private ClusterImage image = ClusterImage.EMPTY;

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions about which this node made an invalid decision. Its later terms leave them as they are, like those whose
- * state cannot be read, as they would decide the same again; all other partitions get what they need. Used by the loop only.
+ * The partitions about which this node made an invalid decision. Its later terms leave them as they are, like those
+ * whose state cannot be read, as they would decide the same again; all other partitions get what they need. Used by the
+ * loop only.
  *
  * <p>Forgotten when the node restarts, or the topic is deleted.
  */

@@ -32,11 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of one term in which this node is the active controller: the image, the waiting events, and the decisions that are not
- * durable yet.
+ * The state of one term in which this node is the active controller: the image, the waiting events, and the decisions
+ * that are not durable yet.
  *
- * <p>Used by the loop only. It is dropped as a whole when the term ends, so no unfinished work can reach the next term (KAFKA-4447,
- * KAFKA-12315).
+ * <p>Used by the loop only. It is dropped as a whole when the term ends, so no unfinished work can reach the next term
+ * (KAFKA-4447, KAFKA-12315).
  */
 final class ActiveTerm {
 
@@ -179,7 +179,10 @@ final class ActiveTerm {
         ports.link().setLiveBrokers(term, now.brokers().values());
     }
 
-    /** Queues an event. An event that contains the complete current state replaces an older one of its type that still waits. */
+    /**
+     * Queues an event. An event that contains the complete current state replaces an older one of its type that still
+     * waits.
+     */
     void add(Event event) {
         comparisonTimer.observe(event);
         if (event.replacesOlder()) {
@@ -350,10 +353,11 @@ final class ActiveTerm {
     /**
      * Whether the decision may be written only after all earlier writes are durable.
      *
-     * <p>An earlier write may still be refused because another client has changed its znode. A decision on the same partitions, or on
-     * a topic that is being created, expects the version that the refused write would have created; the other client's version may
-     * have the same number, so the write would succeed by accident. A decision on topics that were just read expects the other
-     * client's versions, so it would succeed where the earlier one fails, and only half of what belongs together would be written.
+     * <p>An earlier write may still be refused because another client has changed its znode. A decision on the same
+     * partitions, or on a topic that is being created, expects the version that the refused write would have created;
+     * the other client's version may have the same number, so the write would succeed by accident. A decision on topics
+     * that were just read expects the other client's versions, so it would succeed where the earlier one fails, and
+     * only half of what belongs together would be written.
      */
     private boolean mustFollowEarlierWrites(Event event, ClusterDelta delta, PartitionSet touched) {
         return event instanceof Event.TopicsObserved

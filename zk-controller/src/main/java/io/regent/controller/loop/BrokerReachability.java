@@ -11,10 +11,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Judges whether this node gets responses from enough registered brokers to be the controller. If it fails to reach more than half of
- * them, it lets other nodes run for controller first, since its own network or listener name may be at fault. A broker that is
- * known to refuse this node is left to {@link NodeFitness}: otherwise one misconfigured broker and one dead one would make a healthy
- * node stand back. Used by the loop only.
+ * Judges whether this node gets responses from enough registered brokers to be the controller. If it fails to reach
+ * more than half of them, it lets other nodes run for controller first, since its own network or listener name may be
+ * at fault. A broker that is known to refuse this node is left to {@link NodeFitness}: otherwise one misconfigured
+ * broker and one dead one would make a healthy node stand back. Used by the loop only.
  */
 final class BrokerReachability {
 
@@ -28,8 +28,8 @@ final class BrokerReachability {
     static final long HEAD_START_MS = 3_000;
 
     /**
-     * An active controller resigns after so many failed checks in a row. Apache Kafka's brokers register before they accept
-     * connections, and several that start at once on a slow machine refuse them for seconds.
+     * An active controller resigns after so many failed checks in a row. Apache Kafka's brokers register before they
+     * accept connections, and several that start at once on a slow machine refuse them for seconds.
      */
     static final int FAILED_CHECKS_TO_RESIGN = 10;
 
@@ -78,17 +78,24 @@ final class BrokerReachability {
         return peers.knowsBrokers() && 2 * connected >= peers.registered().size();
     }
 
-    /** Whether more than half of the brokers cannot be connected to, or do not respond. False while the attempts are in progress. */
+    /**
+     * Whether more than half of the brokers cannot be connected to, or do not respond. False while the attempts are in
+     * progress.
+     */
     boolean missesMost() {
         return 2 * missed() > peers.registered().size();
     }
 
-    /** Checks the connections; true if the controller should resign. True only once until more brokers can be reached. */
+    /**
+     * Checks the connections; true if the controller should resign. True only once until more brokers can be reached.
+     */
     boolean shouldResign() {
         return resignation.isDue(missesMost());
     }
 
-    /** Describes the problem for the operator, with the listener names, since a wrong one is the most frequent cause. */
+    /**
+     * Describes the problem for the operator, with the listener names, since a wrong one is the most frequent cause.
+     */
     String describe() {
         List<BrokerRegistration> registered = peers.registered();
         Set<String> listeners = registered.stream()

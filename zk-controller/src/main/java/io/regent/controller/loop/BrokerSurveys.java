@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 
 /**
- * Keeps a survey of each broker. A registration is surveyed once, and again while the result is one that can change without a
- * restart of the broker. Used by the loop only.
+ * Keeps a survey of each broker. A registration is surveyed once, and again while the result is one that can change
+ * without a restart of the broker. Used by the loop only.
  */
 final class BrokerSurveys {
 

@@ -63,7 +63,9 @@ final class Candidate {
 
     static final String REPORTED_SILENT = "most other nodes get no responses from it";
 
-    /** How long a silent node that has won an election may keep {@code /controller}. It limits the rate of elections. */
+    /**
+     * How long a silent node that has won an election may keep {@code /controller}. It limits the rate of elections.
+     */
     static final long SILENT_WINNER_MS = 1_000;
 
     /**
@@ -147,7 +149,10 @@ final class Candidate {
         return vacant ? OptionalInt.empty() : owner;
     }
 
-    /** Runs for controller now, or after others if this node cannot serve the brokers. Does nothing on a node that never runs. */
+    /**
+     * Runs for controller now, or after others if this node cannot serve the brokers. Does nothing on a node that never
+     * runs.
+     */
     void runForController() {
         if (settings.candidacy() == Candidacy.NEVER) {
             phase.enter(Phase.FOLLOWING);
@@ -200,7 +205,10 @@ final class Candidate {
         }
     }
 
-    /** The reports of a verdict are withdrawn one by one, and the last ones look like a cut. The wait for it ends with them. */
+    /**
+     * The reports of a verdict are withdrawn one by one, and the last ones look like a cut. The wait for it ends with
+     * them.
+     */
     void reportsChanged() {
         if (yieldsForCut && phase.isWaitingToRun() && cuts.reasonToYield().isEmpty()) {
             runForController();
@@ -276,9 +284,7 @@ final class Candidate {
         }
     }
 
-    /**
-     * @param epoch the highest controller epoch known
-     */
+    /** @param epoch the highest controller epoch known */
     void controllerObserved(StoreEvent.ControllerObserved observed, int epoch) {
         boolean wasHeld = !vacant;
         OptionalInt before = owner;

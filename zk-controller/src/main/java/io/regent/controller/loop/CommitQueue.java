@@ -19,16 +19,16 @@ import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Writes the decisions of one term to the store in order, and releases announcements and responses only when everything before them
- * is durable.
+ * Writes the decisions of one term to the store in order, and releases announcements and responses only when everything
+ * before them is durable.
  *
  * <p>Used by the loop only. It ends with its term, whatever it still contains.
  */
 final class CommitQueue {
 
     /**
-     * When this many commits are not durable, no further event is decided on. More would not be written any sooner, and they are
-     * lost work if the term ends.
+     * When this many commits are not durable, no further event is decided on. More would not be written any sooner, and
+     * they are lost work if the term ends.
      */
     static final int MAX_WAITING = 256;
 
@@ -87,9 +87,7 @@ final class CommitQueue {
         }
     }
 
-    /**
-     * @param announcer receives the announcements of each commit when they may be sent
-     */
+    /** @param announcer receives the announcements of each commit when they may be sent */
     CommitQueue(Term term, CoordinationStore store, Timers timers, Delays delays, Consumer<Announcements> announcer) {
         this.term = term;
         this.store = store;

@@ -4,15 +4,18 @@ import io.regent.controller.event.Event;
 import java.util.function.Consumer;
 
 /**
- * Ends the waits of log comparisons after {@code regent.leader.recovery.timeout.ms}, but not while brokers are still reporting log ends in
- * bulk. After a power cut of a large cluster, asking for all logs can take longer than the timeout, and a broker that has not been asked
- * yet must not count as one that does not respond. The delay ends because each question gets one response. Used by the loop only.
+ * Ends the waits of log comparisons after {@code regent.leader.recovery.timeout.ms}, but not while brokers are still
+ * reporting log ends in bulk. After a power cut of a large cluster, asking for all logs can take longer than the
+ * timeout, and a broker that has not been asked yet must not count as one that does not respond. The delay ends because
+ * each question gets one response. Used by the loop only.
  */
 final class ComparisonTimer {
     /** A response with this many logs is probably a part of a larger query. */
     static final int BULK_LOGS = 1_000;
 
-    /** How long the next part may take: several round trips to a broker that has just started, and a garbage collection. */
+    /**
+     * How long the next part may take: several round trips to a broker that has just started, and a garbage collection.
+     */
     static final long NEXT_PART_MS = 5_000;
 
     private final long timeoutMs;

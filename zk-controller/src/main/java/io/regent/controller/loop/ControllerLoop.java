@@ -61,9 +61,9 @@ import org.slf4j.LoggerFactory;
  *   <li>The node renews the term if only its image or its epoch is wrong: a commit has collided with another client's
  *       write, the store reports a stale image, or most brokers know a higher controller epoch. The node keeps
  *       {@code /controller} and starts the next term at once. Beyond {@link #MAX_RENEWALS} it resigns instead.
- *   <li>The node resigns and runs again after a back-off if a commit fails or its outcome stays unknown, if another client
- *       changes {@code /controller} or {@code /controller_epoch}, if a decision is invalid, or if an exception is
- *       thrown.
+ *   <li>The node resigns and runs again after a back-off if a commit fails or its outcome stays unknown, if another
+ *       client changes {@code /controller} or {@code /controller_epoch}, if a decision is invalid, or if an exception
+ *       is thrown.
  *   <li>The node resigns and lets other nodes go first if it cannot reach or serve the brokers, if a broker cannot
  *       reach it, or if loading takes too long.
  *   <li>The node resigns and follows if the witnesses report it as silent.
@@ -90,27 +90,32 @@ public final class ControllerLoop {
     /** The limit for messages taken from the inbox, and for steps of the term, in one turn. */
     static final int MAX_PER_TURN = 1_000;
 
-    /** A node whose image is wrong more often than this within {@link #RENEWALS_WINDOW_MS} resigns instead of renewing its term. */
+    /**
+     * A node whose image is wrong more often than this within {@link #RENEWALS_WINDOW_MS} resigns instead of renewing
+     * its term.
+     */
     static final int MAX_RENEWALS = 10;
 
     private static final long RENEWALS_WINDOW_MS = 60_000;
 
     /**
-     * How often within {@link #RAISES_WINDOW_MS} a term is renewed to reach the controller epoch that most brokers know. After
-     * ZooKeeper was restored from a backup, the epoch is too low by the number of terms since the backup. A made-up epoch may be
-     * out of reach, so there is a limit.
+     * How often within {@link #RAISES_WINDOW_MS} a term is renewed to reach the controller epoch that most brokers
+     * know. After ZooKeeper was restored from a backup, the epoch is too low by the number of terms since the backup. A
+     * made-up epoch may be out of reach, so there is a limit.
      */
     static final int MAX_RAISES = 9;
 
     private static final long RAISES_WINDOW_MS = 600_000;
 
     /**
-     * How long a term may take to load the cluster, since the node may be unable to read a znode that others can. The limit doubles
-     * after each miss, so that a cluster of any size is loaded in the end.
+     * How long a term may take to load the cluster, since the node may be unable to read a znode that others can. The
+     * limit doubles after each miss, so that a cluster of any size is loaded in the end.
      */
     static final long FIRST_LOAD_TIMEOUT_MS = 60_000;
 
-    /** For this long after a takeover that has failed in its writes, this node's terms announce the stored states first. */
+    /**
+     * For this long after a takeover that has failed in its writes, this node's terms announce the stored states first.
+     */
     private static final long FAILED_TAKEOVER_MS = 60_000;
 
     private final NodeSettings settings;
@@ -152,9 +157,7 @@ public final class ControllerLoop {
 
     private volatile LoopStatus status = LoopStatus.AT_START;
 
-    /**
-     * @param wakeUp called, from any thread, when there is input for the next {@link #turn}
-     */
+    /** @param wakeUp called, from any thread, when there is input for the next {@link #turn} */
     public ControllerLoop(
             NodeSettings settings, LoopPorts ports, ControllerMetrics metrics, TermHistory history, Runnable wakeUp) {
         this(settings, ports, metrics, history, wakeUp, term -> Core.of(settings.newController(term)));
@@ -197,8 +200,8 @@ public final class ControllerLoop {
     }
 
     /**
-     * Sets the listener that gets each change of this node's standing. It runs on the loop's thread and must not block. Called
-     * before {@link #start}.
+     * Sets the listener that gets each change of this node's standing. It runs on the loop's thread and must not block.
+     * Called before {@link #start}.
      */
     public void onStandingChanged(Consumer<Standing> listener) {
         standing.setListener(listener);
@@ -223,8 +226,8 @@ public final class ControllerLoop {
     }
 
     /**
-     * Resigns if this node is the controller, and never runs again. The future completes when the resignation has been passed to
-     * the store. Any thread.
+     * Resigns if this node is the controller, and never runs again. The future completes when the resignation has been
+     * passed to the store. Any thread.
      */
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -468,9 +471,7 @@ public final class ControllerLoop {
         return activeTerm != null && activeTerm.term().equals(term);
     }
 
-    /**
-     * Passes on the live and the suspected brokers, after a change of the registrations or of a suspicion.
-     */
+    /** Passes on the live and the suspected brokers, after a change of the registrations or of a suspicion. */
     private void liveBrokersMayHaveChanged() {
         if (phase.is(Phase.ELECTED)) {
             // A node that has just started may read the registrations only after it was elected.

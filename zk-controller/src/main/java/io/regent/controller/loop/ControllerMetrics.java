@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
 /**
- * The controller's JMX beans, under Kafka's names. Gauges read the loop's last status; those about the cluster are zero on a node that is not the
- * active controller. Any thread.
+ * The controller's JMX beans, under Kafka's names. Gauges read the loop's last status; those about the cluster are zero
+ * on a node that is not the active controller. Any thread.
  */
 public final class ControllerMetrics implements AutoCloseable {
 
@@ -28,8 +28,8 @@ public final class ControllerMetrics implements AutoCloseable {
     private static final int IDLE = 0;
 
     /**
-     * Kafka's timer names by the number of its controller state. The timer for broker changes has an old name. State 1, the
-     * election, has its own timer, which covers the whole takeover.
+     * Kafka's timer names by the number of its controller state. The timer for broker changes has an old name. State 1,
+     * the election, has its own timer, which covers the whole takeover.
      */
     private static final Map<Integer, String> BUSY_TIMERS = Map.ofEntries(
             Map.entry(2, "LeaderElectionRateAndTimeMs"),

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the {@link ControllerLoop} of a node on a thread of its own. Any thread may call it.
  *
- * <p>It closes the store, the links and the watch that it is given. The ZooKeeper session behind the store belongs to the node.
+ * <p>It closes the store, the links and the watch that it is given. The ZooKeeper session behind the store belongs to
+ * the node.
  */
 public final class ControllerNode implements AutoCloseable {
 
@@ -121,7 +122,10 @@ public final class ControllerNode implements AutoCloseable {
         loop.start();
     }
 
-    /** Submits a request to the controller. The future fails with {@link NotControllerException} if that is not this node. */
+    /**
+     * Submits a request to the controller. The future fails with {@link NotControllerException} if that is not this
+     * node.
+     */
     public CompletableFuture<ControllerResponse> submit(Event.Request request) {
         return loop.submit(request);
     }
@@ -141,7 +145,10 @@ public final class ControllerNode implements AutoCloseable {
         return loop.status().controllerId();
     }
 
-    /** The highest content of {@code /controller_epoch} seen so far. A controller's request with a higher epoch is invalid. */
+    /**
+     * The highest content of {@code /controller_epoch} seen so far. A controller's request with a higher epoch is
+     * invalid.
+     */
     public int knownControllerEpoch() {
         return loop.status().knownEpoch();
     }

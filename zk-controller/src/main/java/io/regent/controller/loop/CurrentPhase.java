@@ -4,8 +4,8 @@ import io.regent.controller.port.Timers;
 import java.util.function.Consumer;
 
 /**
- * The phase of a {@link ControllerLoop} and its timers. A timer that fires in a later phase is ignored, unless it was set for any
- * phase. Used by the loop only; timers reach it as {@link Inbound.TimerFired}.
+ * The phase of a {@link ControllerLoop} and its timers. A timer that fires in a later phase is ignored, unless it was
+ * set for any phase. Used by the loop only; timers reach it as {@link Inbound.TimerFired}.
  */
 final class CurrentPhase {
 
@@ -20,9 +20,7 @@ final class CurrentPhase {
     /** Counts the phases entered, so that each timer can name the one in which it was set. */
     private int number;
 
-    /**
-     * @param inbox receives the timers that fire, from any thread
-     */
+    /** @param inbox receives the timers that fire, from any thread */
     CurrentPhase(Timers timers, Consumer<Inbound> inbox) {
         this.timers = timers;
         this.inbox = inbox;

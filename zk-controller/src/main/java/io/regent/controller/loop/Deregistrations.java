@@ -10,11 +10,11 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Removes the registrations of dead brokers, which tells all nodes and tools, and closes the fence of a broker that is alive after all.
- * Used by the loop only.
+ * Removes the registrations of dead brokers, which tells all nodes and tools, and closes the fence of a broker that is
+ * alive after all. Used by the loop only.
  *
- * <p>Where Kafka's controller may follow, a registration stays while its broker shares an ISR with others. That controller would take the
- * broker out of the ISR, and so might keep a replica that has less.
+ * <p>Where Kafka's controller may follow, a registration stays while its broker shares an ISR with others. That
+ * controller would take the broker out of the ISR, and so might keep a replica that has less.
  */
 final class Deregistrations {
 

@@ -73,8 +73,8 @@ record ImageCounts(
     }
 
     /**
-     * The topics and replicas that are still to be deleted. As in Kafka, an offline replica and its topic are ineligible until the
-     * replica is online again.
+     * The topics and replicas that are still to be deleted. As in Kafka, an offline replica and its topic are
+     * ineligible until the replica is online again.
      */
     private static final class Deletions {
         private int topics;

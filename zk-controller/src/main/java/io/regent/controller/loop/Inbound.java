@@ -22,7 +22,9 @@ sealed interface Inbound {
 
     record Surveyed(BrokerSurvey survey) implements Inbound {}
 
-    /** The task runs only if the loop is still in the phase in which the timer was set, or if it was set for any phase. */
+    /**
+     * The task runs only if the loop is still in the phase in which the timer was set, or if it was set for any phase.
+     */
     record TimerFired(int phaseNumber, Runnable task) implements Inbound {}
 
     /** The node is shutting down. */

@@ -14,7 +14,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What {@link Fitness} says about this node now, and what follows from that for its candidacy. Used by the loop only. */
+/**
+ * What {@link Fitness} says about this node now, and what follows from that for its candidacy. Used by the loop only.
+ */
 final class NodeFitness {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeFitness.class);
@@ -59,8 +61,8 @@ final class NodeFitness {
     }
 
     /**
-     * A node that is only a broker needs to know no more than the versions of Apache Kafka's brokers. A node's own broker is surveyed
-     * unless the node is alone, and so has nobody to give way to.
+     * A node that is only a broker needs to know no more than the versions of Apache Kafka's brokers. A node's own
+     * broker is surveyed unless the node is alone, and so has nobody to give way to.
      */
     void registrationsChanged() {
         outdated = true;
@@ -79,7 +81,10 @@ final class NodeFitness {
         surveys.surveyed(survey);
     }
 
-    /** The lowest protocol of the live brokers; empty until each has reported its own. The core applies this node's as a limit. */
+    /**
+     * The lowest protocol of the live brokers; empty until each has reported its own. The core applies this node's as a
+     * limit.
+     */
     Optional<ProtocolLevel> lowestProtocol() {
         List<BrokerRegistration> live = peers.live();
         List<BrokerSurvey> others = live.stream()
@@ -125,7 +130,10 @@ final class NodeFitness {
                 .anyMatch(survey -> survey.failedBy(BrokerSurvey.Cause.UNREACHABLE));
     }
 
-    /** Whether all is known that can be known. The survey of a broker that does not respond to heartbeats is not awaited. */
+    /**
+     * Whether all is known that can be known. The survey of a broker that does not respond to heartbeats is not
+     * awaited.
+     */
     boolean isKnown() {
         boolean listenersMatter = peers.registered().stream()
                 .flatMap(broker -> surveys.last(broker).stream())
@@ -179,7 +187,9 @@ final class NodeFitness {
         }
     }
 
-    /** Heartbeats are more recent than a survey that once succeeded. A node's own broker may not accept connections yet. */
+    /**
+     * Heartbeats are more recent than a survey that once succeeded. A node's own broker may not accept connections yet.
+     */
     private BrokerSurvey current(BrokerRegistration broker) {
         BrokerSurvey last = surveys.last(broker).orElseGet(() -> BrokerSurvey.blank(broker));
         if (broker.id() == settings.nodeId() && last.failedBy(BrokerSurvey.Cause.UNREACHABLE)) {

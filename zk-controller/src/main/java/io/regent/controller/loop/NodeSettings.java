@@ -10,7 +10,8 @@ import java.util.OptionalInt;
  *
  * @param nodeId {@code broker.id}
  * @param candidacy whether the node may become the controller
- * @param controllerOnly whether the node has only the controller role, and so no registration under {@code /brokers/ids}
+ * @param controllerOnly whether the node has only the controller role, and so no registration under
+ *     {@code /brokers/ids}
  * @param controller settings of the core
  * @param autoRebalance {@code auto.leader.rebalance.enable}
  * @param imbalanceCheckIntervalMs {@code leader.imbalance.check.interval.seconds}, in milliseconds

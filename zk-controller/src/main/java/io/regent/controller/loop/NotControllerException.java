@@ -1,8 +1,8 @@
 package io.regent.controller.loop;
 
 /**
- * This node is not the active controller, or stopped being it before the result of a request was durable. The client has to find
- * the controller and send the request again.
+ * This node is not the active controller, or stopped being it before the result of a request was durable. The client
+ * has to find the controller and send the request again.
  */
 public final class NotControllerException extends RuntimeException {
 

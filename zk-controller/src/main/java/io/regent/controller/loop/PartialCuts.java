@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds pairs of nodes that do not reach each other, although the other nodes reach both. No verdict follows from such a
- * cut. Each leader removes the follower behind it from its ISRs instead, and needs a controller for that. So a node at
- * one end of a cut leaves {@code /controller} to a node that all others reach. Used by the loop only.
+ * Finds pairs of nodes that do not reach each other, although the other nodes reach both. No verdict follows from such
+ * a cut. Each leader removes the follower behind it from its ISRs instead, and needs a controller for that. So a node
+ * at one end of a cut leaves {@code /controller} to a node that all others reach. Used by the loop only.
  */
 final class PartialCuts {
 

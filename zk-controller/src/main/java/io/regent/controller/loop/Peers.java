@@ -112,7 +112,9 @@ final class Peers {
         return brokers;
     }
 
-    /** Whether a broker of Apache Kafka is registered, or has been since this node started and may return at any time. */
+    /**
+     * Whether a broker of Apache Kafka is registered, or has been since this node started and may return at any time.
+     */
     boolean knowsKafkaBroker() {
         return !kafkaBrokers.isEmpty();
     }

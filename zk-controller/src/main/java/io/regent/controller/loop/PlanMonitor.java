@@ -18,7 +18,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Turns what happens during a plan over time into {@link PlanReadings}. Used by the loop only, for one plan in one term. */
+/**
+ * Turns what happens during a plan over time into {@link PlanReadings}. Used by the loop only, for one plan in one
+ * term.
+ */
 final class PlanMonitor {
 
     /** How long no move begins after an ISR has shrunk: half of the default of {@code replica.lag.time.max.ms}. */
@@ -67,7 +70,9 @@ final class PlanMonitor {
         }
     }
 
-    /** Only a leader's own change shows that a follower lags. The controller shrinks ISRs when brokers die or moves end. */
+    /**
+     * Only a leader's own change shows that a follower lags. The controller shrinks ISRs when brokers die or moves end.
+     */
     private static Map<Integer, PartitionId> removedByLeaders(Decision decision) {
         ClusterImage before = decision.delta().before();
         ClusterImage after = decision.image();

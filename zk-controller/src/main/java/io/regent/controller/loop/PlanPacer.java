@@ -57,7 +57,9 @@ final class PlanPacer {
     private Optional<List<Move>> moves = Optional.empty();
     private PlanMonitor monitor = new PlanMonitor();
 
-    /** The responses that are awaited or not taken yet, by broker. They complete on other threads, so they are polled. */
+    /**
+     * The responses that are awaited or not taken yet, by broker. They complete on other threads, so they are polled.
+     */
     private final SortedMap<Integer, CompletableFuture<BrokerDisks>> queries = new TreeMap<>();
 
     private long nextQueryMs;

@@ -5,15 +5,18 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Decides whether this node, as a preferred controller, should take over from another one, and how often it may. Has no clock and
- * no access to ZooKeeper; used by the loop only.
+ * Decides whether this node, as a preferred controller, should take over from another one, and how often it may. Has no
+ * clock and no access to ZooKeeper; used by the loop only.
  *
- * <p>Each preferred node marks itself in ZooKeeper, where all nodes read the marks. A node takes over only after it has seen its
- * own mark: otherwise another preferred node might not know it, and take the role back.
+ * <p>Each preferred node marks itself in ZooKeeper, where all nodes read the marks. A node takes over only after it has
+ * seen its own mark: otherwise another preferred node might not know it, and take the role back.
  */
 final class PreferredTakeover {
 
-    /** A node that loses the controller role more often than this within {@link #WINDOW_MS} leaves it to others for a while. */
+    /**
+     * A node that loses the controller role more often than this within {@link #WINDOW_MS} leaves it to others for a
+     * while.
+     */
     static final int MAX_TAKEOVERS = 5;
 
     /** The time over which takeovers are counted. */

@@ -1,9 +1,9 @@
 package io.regent.controller.loop;
 
 /**
- * Decides when a problem has lasted long enough for the controller to resign. It resigns once: if it is elected again while the
- * problem lasts, no other node wants the role, and a cluster is better off with a poor controller than with none. Used by the loop
- * only.
+ * Decides when a problem has lasted long enough for the controller to resign. It resigns once: if it is elected again
+ * while the problem lasts, no other node wants the role, and a cluster is better off with a poor controller than with
+ * none. Used by the loop only.
  */
 final class Resignation {
 

@@ -12,8 +12,8 @@ import java.util.Map;
 final class RollCalls {
 
     /**
-     * How long decisions wait for the answers, so that a partition's leader and ISR change in one commit. A later answer
-     * still counts, but costs a second commit.
+     * How long decisions wait for the answers, so that a partition's leader and ISR change in one commit. A later
+     * answer still counts, but costs a second commit.
      */
     static final long MAX_WAIT_MS = 50;
 

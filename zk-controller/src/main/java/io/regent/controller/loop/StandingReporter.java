@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
-/** Derives this node's {@link Standing} from what the loop has read, and passes each change to a listener. Used by the loop only. */
+/**
+ * Derives this node's {@link Standing} from what the loop has read, and passes each change to a listener. Used by the
+ * loop only.
+ */
 final class StandingReporter {
 
     private final int nodeId;
@@ -72,7 +75,9 @@ final class StandingReporter {
         return peers.isWatched(controllerId) ? ControllerKind.OTHER_REGENT_NODE : ControllerKind.UNKNOWN;
     }
 
-    /** Deaths that only this node has found do not count: behind a cut, it misses brokers that the controller can elect. */
+    /**
+     * Deaths that only this node has found do not count: behind a cut, it misses brokers that the controller can elect.
+     */
     private Set<Integer> otherLiveBrokers() {
         return peers.registered().stream()
                 .filter(broker -> !hasCrashedSinceVerdict(broker))

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes Kafka's state-change log: each change of a partition's state with its reason. It is written in small batches while the
- * loop is otherwise idle, so that it delays no decision. Used by the loop only.
+ * Writes Kafka's state-change log: each change of a partition's state with its reason. It is written in small batches
+ * while the loop is otherwise idle, so that it delays no decision. Used by the loop only.
  */
 final class StateChangeLog {
 

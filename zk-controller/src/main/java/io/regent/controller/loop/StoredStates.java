@@ -1,9 +1,10 @@
 package io.regent.controller.loop;
 
 /**
- * Decides when a term announces the stored states without waiting for the writes of its first decision. Normally it does not: the
- * new leaders are more urgent, and all else follows them. But the term before may have stored new leaders that no broker knows, and
- * they must not wait for a ZooKeeper that is slow or keeps failing writes. Used by the loop only, for one term.
+ * Decides when a term announces the stored states without waiting for the writes of its first decision. Normally it
+ * does not: the new leaders are more urgent, and all else follows them. But the term before may have stored new leaders
+ * that no broker knows, and they must not wait for a ZooKeeper that is slow or keeps failing writes. Used by the loop
+ * only, for one term.
  */
 final class StoredStates {
 
@@ -23,7 +24,10 @@ final class StoredStates {
         this.goFirst = goFirst;
     }
 
-    /** The first decision is about to be written. The announcement runs at most once, and not after {@link #firstDurable}. */
+    /**
+     * The first decision is about to be written. The announcement runs at most once, and not after
+     * {@link #firstDurable}.
+     */
     void firstDecided(Runnable announcement) {
         isWaiting = true;
         if (goFirst) {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The last terms of this node and the last deaths that it noticed, for the admin endpoint. Written by the loop; any thread may read
- * it, and gets times in milliseconds since 1970.
+ * The last terms of this node and the last deaths that it noticed, for the admin endpoint. Written by the loop; any
+ * thread may read it, and gets times in milliseconds since 1970.
  */
 public final class TermHistory {
 

@@ -21,7 +21,9 @@ record Bounds(long copies, long bytes) {
         return new Bounds(copies, bytes);
     }
 
-    /** Any plan with the same counts copies at least as much as one that keeps the brokers in the order of their loads. */
+    /**
+     * Any plan with the same counts copies at least as much as one that keeps the brokers in the order of their loads.
+     */
     static long copiesToReach(List<BrokerChange> live) {
         int[] before = live.stream()
                 .mapToInt(change -> change.before().replicas())

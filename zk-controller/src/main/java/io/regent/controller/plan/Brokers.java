@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
 
-/** The brokers of a layout, numbered from 0 in the order of their ids. The planner works with these numbers. Immutable. */
+/**
+ * The brokers of a layout, numbered from 0 in the order of their ids. The planner works with these numbers. Immutable.
+ */
 final class Brokers {
 
     private final int[] ids;
@@ -77,8 +79,8 @@ final class Brokers {
     }
 
     /**
-     * The brokers that may get replicas. Of equally good destinations the first is chosen, so those with the least other load come first.
-     * Callers must not change the array.
+     * The brokers that may get replicas. Of equally good destinations the first is chosen, so those with the least
+     * other load come first. Callers must not change the array.
      */
     int[] live() {
         return live;

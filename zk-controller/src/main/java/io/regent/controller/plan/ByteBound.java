@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * The fewest bytes that a plan by size can copy if it is as even as a given one: it keeps each broker between the emptiest and
- * the fullest of those with the same {@link ByteTargets target}.
+ * The fewest bytes that a plan by size can copy if it is as even as a given one: it keeps each broker between the
+ * emptiest and the fullest of those with the same {@link ByteTargets target}.
  */
 final class ByteBound {
 
@@ -81,8 +81,8 @@ final class ByteBound {
     }
 
     /**
-     * The gaining racks can take only partitions of which they lack a replica. What the overfull brokers do not have of these
-     * must come from other brokers, which are then filled up again.
+     * The gaining racks can take only partitions of which they lack a replica. What the overfull brokers do not have of
+     * these must come from other brokers, which are then filled up again.
      */
     private long passedOn() {
         int[] capacities = capacitiesByDepth();

@@ -3,8 +3,8 @@ package io.regent.controller.plan;
 import java.util.stream.IntStream;
 
 /**
- * The bytes that each live broker would hold if partitions could be cut at will. That is the mean, unless the spread of each
- * partition over the racks keeps a large rack below it or a small one above it.
+ * The bytes that each live broker would hold if partitions could be cut at will. That is the mean, unless the spread of
+ * each partition over the racks keeps a large rack below it or a small one above it.
  */
 final class ByteTargets {
 

@@ -2,7 +2,9 @@ package io.regent.controller.plan;
 
 import java.util.function.IntPredicate;
 
-/** Finds the brokers to which a slot may move, as a bit set, so that one pass over a broker's slots gives all its edges. */
+/**
+ * Finds the brokers to which a slot may move, as a bit set, so that one pass over a broker's slots gives all its edges.
+ */
 final class Destinations {
 
     private final Slots slots;
@@ -25,7 +27,10 @@ final class Destinations {
         return new long[Math.ceilDiv(slots.brokers.count(), Long.SIZE)];
     }
 
-    /** Reports each broker that is not in {@code seen} and to which {@link Slots#mayMove} allows the slot, and adds it there if the action returns true. */
+    /**
+     * Reports each broker that is not in {@code seen} and to which {@link Slots#mayMove} allows the slot, and adds it
+     * there if the action returns true.
+     */
     void addNew(int slot, long[] seen, IntPredicate action) {
         int partition = slots.partition(slot);
         int from = slots.holder(slot);

@@ -1,6 +1,8 @@
 package io.regent.controller.plan;
 
-/** Units, such as replicas or leaderships, that brokers can hand to each other at a cost. {@link Chains} evens them out. */
+/**
+ * Units, such as replicas or leaderships, that brokers can hand to each other at a cost. {@link Chains} evens them out.
+ */
 interface Exchanges {
 
     /** The cost where no unit can be handed over. */
@@ -8,7 +10,9 @@ interface Exchanges {
 
     int load(int broker);
 
-    /** The least cost at which this broker can hand a unit to each other one; negative if that undoes an earlier cost. */
+    /**
+     * The least cost at which this broker can hand a unit to each other one; negative if that undoes an earlier cost.
+     */
     int[] costs(int from);
 
     /** The {@link #costs} of each live broker, by its number. */

@@ -9,8 +9,10 @@ import java.util.function.Predicate;
  *
  * @param topics the topics that may be moved
  * @param replicationFactor for all of these topics; empty to keep that of each partition
- * @param onlyNeeded whether the plan copies only what it must replace or add. Otherwise it also repairs racks and evens out the load
- * @param countsOtherTopics whether the other topics count towards the load of a broker. If so, the movable ones make up for their skew
+ * @param onlyNeeded whether the plan copies only what it must replace or add. Otherwise it also repairs racks and evens
+ *     out the load
+ * @param countsOtherTopics whether the other topics count towards the load of a broker. If so, the movable ones make up
+ *     for their skew
  * @param successors for a broker that is emptied, the one that gets its replicas
  */
 public record Goal(

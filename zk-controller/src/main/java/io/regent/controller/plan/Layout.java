@@ -45,7 +45,10 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
         DEAD,
         /** It keeps its replicas and gets none, as during maintenance. */
         FROZEN,
-        /** It is down but expected back. No move could end while it is in the target, so its partitions stay as they are. */
+        /**
+         * It is down but expected back. No move could end while it is in the target, so its partitions stay as they
+         * are.
+         */
         ABSENT
     }
 
@@ -57,7 +60,8 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
      * @param isr all replicas if that is not known
      * @param bytes of its largest replica; 0 if that is not known
      * @param pinned why it cannot be moved, such as "it is being reassigned"; its replicas still count
-     * @param origin the replicas from which a move starts. They differ from {@code replicas} while it is being reassigned
+     * @param origin the replicas from which a move starts. They differ from {@code replicas} while it is being
+     *     reassigned
      * @param offline the live brokers on which its replica is in a failed log directory
      */
     public record Partition(
@@ -136,7 +140,10 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
         return new Layout(brokers, partitions, !disks.isEmpty());
     }
 
-    /** New logs go to all directories alike, so the fullest one limits each. Directories of equal size and use share a volume. */
+    /**
+     * New logs go to all directories alike, so the fullest one limits each. Directories of equal size and use share a
+     * volume.
+     */
     public static OptionalLong roomBytes(BrokerDisks disks) {
         long volumes = disks.volumes().stream().distinct().count();
         return disks.roomBytes().stream().map(room -> room * volumes).findFirst();
@@ -188,7 +195,9 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
         return new Layout(next, partitions, hasSizes);
     }
 
-    /** The layout once these moves are made. A move that the planner makes for one of their partitions takes its place. */
+    /**
+     * The layout once these moves are made. A move that the planner makes for one of their partitions takes its place.
+     */
     public Layout intending(List<Move> moves) {
         Map<PartitionId, Move> byPartition = Maps.uniqueIndex(moves, Move::partition);
         SortedMap<Integer, Broker> next = new TreeMap<>(brokers);
@@ -198,7 +207,10 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
                 .withEach(each -> byPartition.containsKey(each.id()) ? each.after(byPartition.get(each.id())) : each);
     }
 
-    /** The same layout, in which the failed directories of these brokers are expected back. Their partitions stay as they are. */
+    /**
+     * The same layout, in which the failed directories of these brokers are expected back. Their partitions stay as
+     * they are.
+     */
     public Layout keepingOffline(Set<Integer> ids) {
         return withEach(each -> each.offline().stream()
                         .anyMatch(id -> ids.contains(id) && each.replicas().contains(id))

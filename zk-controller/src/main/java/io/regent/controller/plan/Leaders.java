@@ -5,7 +5,10 @@ import java.util.BitSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Preferred leaderships as the units of {@link Chains}. They move by reordering; the cost is the number of changed partitions. */
+/**
+ * Preferred leaderships as the units of {@link Chains}. They move by reordering; the cost is the number of changed
+ * partitions.
+ */
 final class Leaders implements Exchanges {
 
     private final Brokers brokers;

@@ -87,7 +87,10 @@ final class Outcome {
         return brokers.numberOf(inSync.isEmpty() ? live.get(0) : inSync.get(0));
     }
 
-    /** The replicas that a reassignment was to remove, and that the plan keeps. The slots count them as copies, but they exist already. */
+    /**
+     * The replicas that a reassignment was to remove, and that the plan keeps. The slots count them as copies, but they
+     * exist already.
+     */
     Bounds returned() {
         return new Bounds(returnedReplicas, returnedBytes);
     }

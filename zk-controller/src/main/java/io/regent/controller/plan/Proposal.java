@@ -30,7 +30,10 @@ public record Proposal(
         }
     }
 
-    /** @param bytesSent as the present preferred leader, or first live member of the ISR, of the partitions that are copied */
+    /**
+     * @param bytesSent as the present preferred leader, or first live member of the ISR, of the partitions that are
+     *     copied
+     */
     public record BrokerChange(Load before, Load after, long bytesReceived, long bytesSent) {
         private BrokerChange plus(Load unmoved) {
             return new BrokerChange(before.plus(unmoved), after.plus(unmoved), bytesReceived, bytesSent);

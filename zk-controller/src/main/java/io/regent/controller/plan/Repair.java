@@ -180,7 +180,10 @@ final class Repair {
         successors(p).distinct().forEach(successor -> reportSuccessor(p, successor));
     }
 
-    /** The later steps must not exchange a replica that is in sync for a lagging one that a lower replication factor has dropped. */
+    /**
+     * The later steps must not exchange a replica that is in sync for a lagging one that a lower replication factor has
+     * dropped.
+     */
     private void excludeDroppedForLag(int p) {
         if (factor(p) < slots.originCount(p)) {
             Layout.Partition partition = partitions.get(p);

@@ -4,13 +4,18 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.Stream;
 
-/** Replicas as the units of {@link Chains}. The cost is the number of copies; of equally cheap replicas, the best for its topic moves. */
+/**
+ * Replicas as the units of {@link Chains}. The cost is the number of copies; of equally cheap replicas, the best for
+ * its topic moves.
+ */
 final class ReplicaExchanges implements Exchanges {
 
     /** The price of a copy. It outweighs all leaders that one chain can keep, which cost 1 each to drop. */
     private static final int COPY = 1 << 12;
 
-    /** How many of a broker's replicas are compared for one move. More even out topics a little better, and take longer. */
+    /**
+     * How many of a broker's replicas are compared for one move. More even out topics a little better, and take longer.
+     */
     private static final int SAMPLE = 64;
 
     /** The sample once {@link #fullSamplesLeft} is used up. It bounds the time of plans that move much of a cluster. */

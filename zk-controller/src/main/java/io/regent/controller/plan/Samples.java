@@ -1,6 +1,9 @@
 package io.regent.controller.plan;
 
-/** Walks over the movable slots of a broker with the topics mixed, and goes on where the last walk over that broker stopped. */
+/**
+ * Walks over the movable slots of a broker with the topics mixed, and goes on where the last walk over that broker
+ * stopped.
+ */
 final class Samples {
 
     /** A prime above any number of slots: stepping by it visits each of a broker's slots once. */

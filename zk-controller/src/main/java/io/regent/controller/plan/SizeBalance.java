@@ -8,14 +8,16 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Evens out bytes by moves and swaps between two brokers that differ by more than the tolerance. Each lowers the sum of the
- * squared loads, so the search ends. Whether one exists does not depend on earlier moves, so a second plan finds none.
- * The first stages allow only those moves that bring both brokers nearer to their {@link ByteTargets}, so that few bytes pass
- * through a third broker.
+ * Evens out bytes by moves and swaps between two brokers that differ by more than the tolerance. Each lowers the sum of
+ * the squared loads, so the search ends. Whether one exists does not depend on earlier moves, so a second plan finds
+ * none. The first stages allow only those moves that bring both brokers nearer to their {@link ByteTargets}, so that
+ * few bytes pass through a third broker.
  */
 final class SizeBalance {
 
-    /** Brokers that differ by no more than this share of the mean are even: closing the rest is not worth the copies. */
+    /**
+     * Brokers that differ by no more than this share of the mean are even: closing the rest is not worth the copies.
+     */
     static final int TOLERANCE_PERCENT = 2;
 
     /** How many of a broker's replicas are compared for one move, unless none of them can move. */
@@ -25,7 +27,9 @@ final class SizeBalance {
     private static final int SIZE_CLASS_BITS = 3;
 
     private enum Stage {
-        /** From racks above their targets to racks below. It is first, since few replicas may be free to change racks. */
+        /**
+         * From racks above their targets to racks below. It is first, since few replicas may be free to change racks.
+         */
         ACROSS_RACKS,
         TO_TARGETS,
         ANY_MOVE,
@@ -180,8 +184,8 @@ final class SizeBalance {
     }
 
     /**
-     * Prefers a replica that is copied anyway, then the largest that takes neither broker past its target, else the smallest. Of
-     * replicas of about the same size, it takes the one that evens out its topic most.
+     * Prefers a replica that is copied anyway, then the largest that takes neither broker past its target, else the
+     * smallest. Of replicas of about the same size, it takes the one that evens out its topic most.
      */
     private boolean move(int from, int to) {
         long limit = limit(from, to);

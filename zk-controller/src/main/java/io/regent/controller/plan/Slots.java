@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The replicas of all partitions as the planner moves them, with the load that results. Each replica is a slot, and the slots
- * of a partition are consecutive. Partitions are numbered in the order of the layout.
+ * The replicas of all partitions as the planner moves them, with the load that results. Each replica is a slot, and the
+ * slots of a partition are consecutive. Partitions are numbered in the order of the layout.
  */
 final class Slots {
 

@@ -3,15 +3,17 @@ package io.regent.controller.plan;
 import java.util.Arrays;
 
 /**
- * Replicas as the units of {@link Chains} once more, after the counts are even. The cost also counts how uneven each topic
- * becomes, far below a copy, so chains exchange the replicas that move without adding any.
+ * Replicas as the units of {@link Chains} once more, after the counts are even. The cost also counts how uneven each
+ * topic becomes, far below a copy, so chains exchange the replicas that move without adding any.
  */
 final class TopicExchanges implements Exchanges {
 
     /** Puts a copy above any gain for the topics in a cluster that is small enough for {@link #MOST_COMPARISONS}. */
     private static final int REPLICA_WEIGHT = 256;
 
-    /** A fraction of a second. Each replica is compared for each broker, which would take too long in a large cluster. */
+    /**
+     * A fraction of a second. Each replica is compared for each broker, which would take too long in a large cluster.
+     */
     private static final long MOST_COMPARISONS = 10_000_000;
 
     private final Slots slots;

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The loop's port to the brokers. Every call returns at once, however many brokers are slow or dead; outcomes are delivered as
- * {@link LinkEvent}s.
+ * The loop's port to the brokers. Every call returns at once, however many brokers are slow or dead; outcomes are
+ * delivered as {@link LinkEvent}s.
  */
 public interface BrokerLink extends AutoCloseable {
 
@@ -37,8 +37,8 @@ public interface BrokerLink extends AutoCloseable {
     void setLiveBrokers(Term term, Collection<BrokerRegistration> live);
 
     /**
-     * Sets the suspected brokers, with effect from the next {@link #setLiveBrokers}. Their channels stay, with everything that is unsent, and get
-     * further announcements; nobody waits for their responses.
+     * Sets the suspected brokers, with effect from the next {@link #setLiveBrokers}. Their channels stay, with
+     * everything that is unsent, and get further announcements; nobody waits for their responses.
      *
      * @param suspected the last known registration of each
      */

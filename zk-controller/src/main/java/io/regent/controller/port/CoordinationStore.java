@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The loop's port to ZooKeeper. Every call returns at once; its outcome is delivered later as a {@link StoreEvent}, in the
- * order in which ZooKeeper served the requests.
+ * The loop's port to ZooKeeper. Every call returns at once; its outcome is delivered later as a {@link StoreEvent}, in
+ * the order in which ZooKeeper served the requests.
  *
- * <p>So whatever is observed after {@link StoreEvent.Elected} is no older than the election, and commits become durable in the
- * order in which they were submitted.
+ * <p>So whatever is observed after {@link StoreEvent.Elected} is no older than the election, and commits become durable
+ * in the order in which they were submitted.
  */
 public interface CoordinationStore extends AutoCloseable {
 
@@ -44,23 +44,26 @@ public interface CoordinationStore extends AutoCloseable {
     /** Reads the moves of a plan. The outcome is {@link StoreEvent.MovesRead}, unless the term ends first. */
     void readMoves(Term term, PlanHead head);
 
-    /** Hints that about this many writes of the term follow without a pause. Called before the first of them. No outcome. */
+    /**
+     * Hints that about this many writes of the term follow without a pause. Called before the first of them. No
+     * outcome.
+     */
     void expectWrites(Term term, int writes);
 
     /**
-     * Applies all of these writes or none, if the term is still current; only a {@link Write.DeleteTree} may be applied in
-     * several parts, in order. Without writes it only verifies that the term is current. If a reply is lost, the store finds out
-     * what took effect, and sends the rest again.
+     * Applies all of these writes or none, if the term is still current; only a {@link Write.DeleteTree} may be applied
+     * in several parts, in order. Without writes it only verifies that the term is current. If a reply is lost, the
+     * store finds out what took effect, and sends the rest again.
      *
-     * <p>The outcome is {@link StoreEvent.Committed}, {@link StoreEvent.CommitFailed} or {@link StoreEvent.CommitCollided} with
-     * this ticket. After the first commit of a term that failed or collided, later ones are reported as failed, or not at all if
-     * they were already sent and may have taken effect.
+     * <p>The outcome is {@link StoreEvent.Committed}, {@link StoreEvent.CommitFailed} or
+     * {@link StoreEvent.CommitCollided} with this ticket. After the first commit of a term that failed or collided,
+     * later ones are reported as failed, or not at all if they were already sent and may have taken effect.
      */
     void commit(Term term, long ticket, List<Write> writes);
 
     /**
-     * Ends the term and starts the next one on this node in a single transaction, so that {@code /controller} is never missing.
-     * The outcome is that of {@link #runForController}.
+     * Ends the term and starts the next one on this node in a single transaction, so that {@code /controller} is never
+     * missing. The outcome is that of {@link #runForController}.
      */
     void renewTerm(Term term);
 

@@ -8,7 +8,10 @@ public sealed interface LinkEvent {
     /** The controller epoch of that term. */
     int controllerEpoch();
 
-    /** A broker responded with an {@link Event.LeaderAndIsrResponseReceived} or {@link Event.StopReplicaResponseReceived}. */
+    /**
+     * A broker responded with an {@link Event.LeaderAndIsrResponseReceived} or
+     * {@link Event.StopReplicaResponseReceived}.
+     */
     record ResponseReceived(int controllerEpoch, Event response) implements LinkEvent {}
 
     /** A broker refused a request because it has seen a higher controller epoch. */

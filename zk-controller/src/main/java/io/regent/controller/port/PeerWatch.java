@@ -8,10 +8,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Watches the processes of other nodes, to detect a death before the ZooKeeper session expires. Every call returns at once.
+ * Watches the processes of other nodes, to detect a death before the ZooKeeper session expires. Every call returns at
+ * once.
  *
- * <p>A report may be wrong. The receiver must therefore only take actions from which a live node recovers by itself, and must undo
- * them when the node is reported alive.
+ * <p>A report may be wrong. The receiver must therefore only take actions from which a live node recovers by itself,
+ * and must undo them when the node is reported alive.
  */
 public interface PeerWatch extends AutoCloseable {
 
@@ -111,14 +112,14 @@ public interface PeerWatch extends AutoCloseable {
     void start(Consumer<Report> listener);
 
     /**
-     * Watches exactly these nodes. Include nodes reported dead, so that they can be reported alive. A node with a new broker epoch
-     * gets new connections, but stays dead or silent until it responds on them.
+     * Watches exactly these nodes. Include nodes reported dead, so that they can be reported alive. A node with a new
+     * broker epoch gets new connections, but stays dead or silent until it responds on them.
      */
     void watch(Collection<BrokerRegistration> peers);
 
     /**
-     * Sends a heartbeat to each node at once. Each registration that responds is reported as {@link Answered} once, also
-     * one that is watched only later.
+     * Sends a heartbeat to each node at once. Each registration that responds is reported as {@link Answered} once,
+     * also one that is watched only later.
      *
      * @param number positive, and higher than in earlier calls
      */
@@ -148,8 +149,8 @@ public interface PeerWatch extends AutoCloseable {
     }
 
     /**
-     * Whether the node may have died within the last moment, before ZooKeeper can know it. Becomes false again soon, whether or not
-     * the node is dead. Any thread.
+     * Whether the node may have died within the last moment, before ZooKeeper can know it. Becomes false again soon,
+     * whether or not the node is dead. Any thread.
      */
     default boolean isSuspect(int brokerId) {
         return false;

@@ -12,8 +12,8 @@ import java.util.TreeSet;
  * <p>A report is about a node, whatever its broker epoch, so a new registration does not end it.
  *
  * @param witnesses the nodes that report silence
- * @param reporters the other witnesses that report each silent node. Every node is judged after each report, so a verdict must not
- *     search all reports
+ * @param reporters the other witnesses that report each silent node. Every node is judged after each report, so a
+ *     verdict must not search all reports
  */
 public record SilenceReports(Set<Integer> witnesses, Map<PeerWatch.Silent, Set<Integer>> reporters) {
 
@@ -70,8 +70,9 @@ public record SilenceReports(Set<Integer> witnesses, Map<PeerWatch.Silent, Set<I
     }
 
     /**
-     * The witnesses on which a verdict against the node rests; empty if there is none. A verdict begins with a majority. It outlasts
-     * that majority as long as none of its witnesses withdraws the report: a change of witnesses does not show that the node responds.
+     * The witnesses on which a verdict against the node rests; empty if there is none. A verdict begins with a
+     * majority. It outlasts that majority as long as none of its witnesses withdraws the report: a change of witnesses
+     * does not show that the node responds.
      *
      * @param before the result for the previous reports
      */

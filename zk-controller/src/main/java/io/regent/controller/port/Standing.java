@@ -8,7 +8,8 @@ import java.util.Set;
  * @param reported whether the witnesses' reports against this node have reached a verdict
  * @param controller what kind of node holds {@code /controller}
  * @param controllerId the id of that node, or {@link #NO_CONTROLLER}
- * @param controllerEpoch the highest controller epoch known. It is read separately, so it may still be that of the previous term
+ * @param controllerEpoch the highest controller epoch known. It is read separately, so it may still be that of the
+ *     previous term
  * @param otherLiveBrokers the other brokers that are registered, and are not suspected for their silence
  */
 public record Standing(

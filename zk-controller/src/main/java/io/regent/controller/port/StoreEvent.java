@@ -20,7 +20,9 @@ public sealed interface StoreEvent {
     /** A new ZooKeeper session began; whatever an earlier session held is lost. */
     record SessionStarted() implements StoreEvent {}
 
-    /** The session expired, and with it any term. {@link SessionStarted} follows when ZooKeeper can be reached again. */
+    /**
+     * The session expired, and with it any term. {@link SessionStarted} follows when ZooKeeper can be reached again.
+     */
     record SessionExpired() implements StoreEvent {}
 
     /** This node holds {@code /controller} and has raised the controller epoch. {@link Loaded} follows. */
@@ -81,7 +83,8 @@ public sealed interface StoreEvent {
      * All registrations under {@code /brokers/ids} that can be parsed, with their marks.
      *
      * @param deregistered the Regent brokers whose registration was removed while their ZooKeeper session lasts
-     * @param listedControllers the controller-only nodes that are listed there for old brokers, and are not among the brokers
+     * @param listedControllers the controller-only nodes that are listed there for old brokers, and are not among the
+     *     brokers
      */
     record BrokersObserved(List<BrokerRegistration> brokers, Set<Integer> deregistered, Set<Integer> listedControllers)
             implements StoreEvent {
@@ -120,8 +123,8 @@ public sealed interface StoreEvent {
     record CommitFailed(Term term, long ticket, String reason) implements StoreEvent {}
 
     /**
-     * The writes with this ticket were refused because another client has changed one of the znodes. The term is still current,
-     * but the image differs from ZooKeeper.
+     * The writes with this ticket were refused because another client has changed one of the znodes. The term is still
+     * current, but the image differs from ZooKeeper.
      */
     record CommitCollided(Term term, long ticket, String reason) implements StoreEvent {}
 }

@@ -7,10 +7,11 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * The nodes that work only in part, as one node sees them, and what follows for the ISRs that this node leads. Immutable
- * and pure.
+ * The nodes that work only in part, as one node sees them, and what follows for the ISRs that this node leads.
+ * Immutable and pure.
  *
- * @param cutOff the nodes that are silent to this node, or to which it is silent, although there is no verdict on either
+ * @param cutOff the nodes that are silent to this node, or to which it is silent, although there is no verdict on
+ *     either
  * @param flapping the nodes that have hung repeatedly, and whose wait after the last verdict is not over
  */
 public record UnreliablePeers(Set<Integer> cutOff, Set<Integer> flapping) {

@@ -11,8 +11,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
  * An encoded request without its header, which the connection adds. Immutable; read by one thread at a time.
  *
  * @param bytes the total size of the parts
- * @param parts the parts in order. Each iteration returns new buffers. A large request is encoded during the iteration, so that it is
- *     never in memory as a whole
+ * @param parts the parts in order. Each iteration returns new buffers. A large request is encoded during the iteration,
+ *     so that it is never in memory as a whole
  */
 public record Body(ApiKeys key, short version, int bytes, Iterable<ByteBuffer> parts) {
 

@@ -9,10 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * One connection to a broker. It requests the broker's API versions first; then it sends requests, whose responses arrive in the same sequence.
+ * One connection to a broker. It requests the broker's API versions first; then it sends requests, whose responses
+ * arrive in the same sequence.
  *
- * <p>Confined to its {@link BrokerTransport.EventLoop}. It never reconnects: when the connection is lost, all in-flight requests fail,
- * and the listener is called once.
+ * <p>Confined to its {@link BrokerTransport.EventLoop}. It never reconnects: when the connection is lost, all in-flight
+ * requests fail, and the listener is called once.
  */
 public interface BrokerConnection extends AutoCloseable {
 
@@ -34,7 +35,8 @@ public interface BrokerConnection extends AutoCloseable {
     Optional<Short> version(ApiKeys key, short lowest);
 
     /**
-     * Sends a request. The future fails with {@link java.io.IOException} if the connection is lost first, or after a timeout.
+     * Sends a request. The future fails with {@link java.io.IOException} if the connection is lost first, or after a
+     * timeout.
      */
     CompletableFuture<BrokerResponse> send(Body body);
 
@@ -62,13 +64,17 @@ public interface BrokerConnection extends AutoCloseable {
     /**
      * The broker's static or default {@code min.insync.replicas}.
      *
-     * @return {@link io.regent.metadata.KnownBrokers#UNKNOWN_MIN_ISR} if the broker refuses to report it; fails if the connection is lost first
+     * @return {@link io.regent.metadata.KnownBrokers#UNKNOWN_MIN_ISR} if the broker refuses to report it; fails if the
+     *     connection is lost first
      */
     default CompletableFuture<Integer> minIsr(int brokerId) {
         return BrokerSettingsReader.minIsr(this, brokerId);
     }
 
-    /** Closes the connection: in-flight requests fail, and what has not reached the broker never will. The listener is not called. */
+    /**
+     * Closes the connection: in-flight requests fail, and what has not reached the broker never will. The listener is
+     * not called.
+     */
     @Override
     void close();
 }

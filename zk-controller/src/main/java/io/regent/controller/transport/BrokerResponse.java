@@ -25,8 +25,8 @@ public sealed interface BrokerResponse {
     /**
      * A response to LeaderAndIsr from version 5 on, which identifies topics by id.
      *
-     * <p>Not decoded by Kafka's classes, which would create an object for each of the 600,000 entries that a takeover of 200,000
-     * partitions returns. A test compares the result with theirs.
+     * <p>Not decoded by Kafka's classes, which would create an object for each of the 600,000 entries that a takeover
+     * of 200,000 partitions returns. A test compares the result with theirs.
      *
      * @param error the error for the whole request, or {@link Errors#NONE}
      */

@@ -22,7 +22,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** Makes one {@link BrokerSurvey} over a connection of its own, with requests that change nothing. Confined to its event loop. */
+/**
+ * Makes one {@link BrokerSurvey} over a connection of its own, with requests that change nothing. Confined to its event
+ * loop.
+ */
 final class BrokerSurveyor implements BrokerConnection.Listener {
 
     /** Supported from Kafka 0.11 on; it names topics and has no fetch sessions. */
@@ -127,8 +130,8 @@ final class BrokerSurveyor implements BrokerConnection.Listener {
     }
 
     /**
-     * Fetches as a follower from a topic that cannot exist. A broker checks CLUSTER_ACTION, and no other right, before it looks for
-     * the topic.
+     * Fetches as a follower from a topic that cannot exist. A broker checks CLUSTER_ACTION, and no other right, before
+     * it looks for the topic.
      */
     private CompletableFuture<Permission> clusterAction() {
         if (connection.version(ApiKeys.FETCH, FETCH_VERSION).isEmpty()) {

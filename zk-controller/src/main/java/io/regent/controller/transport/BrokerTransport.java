@@ -16,7 +16,10 @@ public interface BrokerTransport extends AutoCloseable {
         /** Runs the task once after the delay. */
         void schedule(long delayMs, Runnable task);
 
-        /** Starts to connect. Called on the event loop. The listener is called there too, after this method has returned. */
+        /**
+         * Starts to connect. Called on the event loop. The listener is called there too, after this method has
+         * returned.
+         */
         BrokerConnection connect(int brokerId, Endpoint endpoint, BrokerConnection.Listener listener);
     }
 
@@ -28,12 +31,15 @@ public interface BrokerTransport extends AutoCloseable {
         return nextLoop();
     }
 
-    /** Keeps a connection ready to exactly these brokers, if making one is expensive. Called by the thread that calls {@link #loopFor}. */
+    /**
+     * Keeps a connection ready to exactly these brokers, if making one is expensive. Called by the thread that calls
+     * {@link #loopFor}.
+     */
     default void prepare(Collection<BrokerRegistration> brokers) {}
 
     /**
-     * Asks the broker what a controller must know about it, over a new connection. The future never fails; each step takes at most the
-     * request timeout.
+     * Asks the broker what a controller must know about it, over a new connection. The future never fails; each step
+     * takes at most the request timeout.
      */
     default CompletableFuture<BrokerSurvey> survey(BrokerRegistration broker) {
         return CompletableFuture.completedFuture(BrokerSurvey.blank(broker));

@@ -7,7 +7,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** The certificates, the login and the timeouts with which this node connects to brokers. Any thread; no call blocks. */
+/**
+ * The certificates, the login and the timeouts with which this node connects to brokers. Any thread; no call blocks.
+ */
 public interface ConnectionSecurity {
 
     ConnectionSecurity PLAINTEXT = () -> SecurityProtocol.PLAINTEXT;
@@ -40,8 +42,8 @@ public interface ConnectionSecurity {
     }
 
     /**
-     * The client's side of SASL on one connection. Used by one thread at a time. The methods that return bytes may block; these
-     * bytes are to be sent. They throw if the login fails, with a message that contains no secret.
+     * The client's side of SASL on one connection. Used by one thread at a time. The methods that return bytes may
+     * block; these bytes are to be sent. They throw if the login fails, with a message that contains no secret.
      */
     interface Login extends AutoCloseable {
 

@@ -25,8 +25,8 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
- * Opens every connection from the controller and the failure detector to a broker: chooses the endpoint, resolves its name,
- * connects, and adds the {@link Handshake}. Callers bring their own event loops. Any thread; it never blocks.
+ * Opens every connection from the controller and the failure detector to a broker: chooses the endpoint, resolves its
+ * name, connects, and adds the {@link Handshake}. Callers bring their own event loops. Any thread; it never blocks.
  */
 public final class Connector {
 
@@ -113,7 +113,10 @@ public final class Connector {
         return obstacles;
     }
 
-    /** Starts to connect, within the node's {@link SetupTimeouts}. The future completes with the TCP connection, before any handshake. */
+    /**
+     * Starts to connect, within the node's {@link SetupTimeouts}. The future completes with the TCP connection, before
+     * any handshake.
+     */
     ChannelFuture connect(
             EventLoop loop, int brokerId, Endpoint endpoint, ChannelHandler handler, Option<?>... options) {
         return dial(loop, brokerId, endpoint, new Dialer(lookUp(endpoint), security.setupTimeouts()), handler, options);
@@ -133,7 +136,8 @@ public final class Connector {
     /**
      * Starts to connect with a fixed timeout.
      *
-     * @param earlier the route of an earlier connection, which is taken without waiting for a look-up unless it is obsolete
+     * @param earlier the route of an earlier connection, which is taken without waiting for a look-up unless it is
+     *     obsolete
      */
     public ChannelFuture reconnect(
             EventLoop loop,
@@ -154,7 +158,10 @@ public final class Connector {
         return Dialer.routeOf(channel);
     }
 
-    /** What to append to an endpoint in a message, so that it names the address that was tried; empty if it does so already. */
+    /**
+     * What to append to an endpoint in a message, so that it names the address that was tried; empty if it does so
+     * already.
+     */
     public static String addressNote(Endpoint endpoint, Channel channel) {
         return routeOf(channel)
                 .filter(route -> !InetAddresses.isInetAddress(endpoint.host()))

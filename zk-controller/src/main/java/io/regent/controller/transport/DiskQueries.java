@@ -16,8 +16,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 
 /**
- * Reads free space and the sizes of logs with DescribeLogDirs, over connections of its own, so that no control request waits for a
- * broker's disk. A connection stays open while queries keep coming. Any thread; the work is done on one event loop.
+ * Reads free space and the sizes of logs with DescribeLogDirs, over connections of its own, so that no control request
+ * waits for a broker's disk. A connection stays open while queries keep coming. Any thread; the work is done on one
+ * event loop.
  */
 public final class DiskQueries {
 

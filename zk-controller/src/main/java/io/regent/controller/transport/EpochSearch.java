@@ -5,9 +5,9 @@ import static io.regent.metadata.LogEnd.NO_EPOCH;
 import io.regent.metadata.LogEnd;
 
 /**
- * Finds the leader epoch of a log's last record by bisection, from where the broker says that epochs end. The last epoch that a log
- * knows may have no records: a leader notes its epoch before the first write. If all records were deleted, the search finds that last
- * epoch. The search works as well for the part of a log below an offset. Immutable.
+ * Finds the leader epoch of a log's last record by bisection, from where the broker says that epochs end. The last
+ * epoch that a log knows may have no records: a leader notes its epoch before the first write. If all records were
+ * deleted, the search finds that last epoch. The search works as well for the part of a log below an offset. Immutable.
  *
  * @param endOffset where the log ends, or the part of it that is searched
  * @param low the epoch is at least this

@@ -43,7 +43,10 @@ import org.apache.kafka.common.utils.ExponentialBackoff;
  */
 public final class Handshake extends ChannelDuplexHandler {
 
-    /** The delay in milliseconds after a rejection. A handshake is expensive for both sides, and seldom succeeds a moment later. */
+    /**
+     * The delay in milliseconds after a rejection. A handshake is expensive for both sides, and seldom succeeds a
+     * moment later.
+     */
     public static final ExponentialBackoff BACKOFF = new ExponentialBackoff(500, 2, 5_000, 0);
 
     /** The time limit of a handshake. It plays no part in detecting a silent peer, which takes far less time. */
@@ -115,7 +118,10 @@ public final class Handshake extends ChannelDuplexHandler {
         return of(channel).map(each -> each.phase == Phase.COMPLETE).orElse(true);
     }
 
-    /** Whether the peer has completed a step since the last call, or it is this node's turn. Either way the peer is not late. */
+    /**
+     * Whether the peer has completed a step since the last call, or it is this node's turn. Either way the peer is not
+     * late.
+     */
     public static boolean takeProgress(Channel channel) {
         return of(channel).map(Handshake::takeProgress).orElse(false);
     }
@@ -344,7 +350,10 @@ public final class Handshake extends ChannelDuplexHandler {
         }
     }
 
-    /** The outermost message says what failed, and the innermost often why, such as the date on which a certificate expired. */
+    /**
+     * The outermost message says what failed, and the innermost often why, such as the date on which a certificate
+     * expired.
+     */
     private static String describe(Throwable failure) {
         String what = ExceptionText.of(failure);
         String why = Throwables.getRootCause(failure).getMessage();

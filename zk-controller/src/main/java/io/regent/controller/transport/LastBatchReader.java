@@ -19,15 +19,18 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Reads the leader epoch and the checksum from the header of the batch with a log's last record. Any replica serves a Fetch
- * with the future replica's id, up to its log end. Used once, on the connection's event loop.
+ * Reads the leader epoch and the checksum from the header of the batch with a log's last record. Any replica serves a
+ * Fetch with the future replica's id, up to its log end. Used once, on the connection's event loop.
  *
- * <p>A batch that exceeds the limits is returned only if no earlier partition of the request has returned one. So each Fetch settles at
- * least its first partition, and the others are asked again.
+ * <p>A batch that exceeds the limits is returned only if no earlier partition of the request has returned one. So each
+ * Fetch settles at least its first partition, and the others are asked again.
  */
 final class LastBatchReader {
 
-    /** Supported from Kafka 2.1 on. It is the first that allows zstd, and the last that never redirects to another replica. */
+    /**
+     * Supported from Kafka 2.1 on. It is the first that allows zstd, and the last that never redirects to another
+     * replica.
+     */
     static final short FETCH_VERSION = 10;
 
     /** Holds a producer's usual batch, and limits what is sent in vain from a log that continues after the batch. */
@@ -108,7 +111,10 @@ final class LastBatchReader {
         return isOriginal ? OptionalLong.of(batch.checksum()) : OptionalLong.empty();
     }
 
-    /** Old message formats have no epoch. If compaction has removed the record, the batch is a later one, and says nothing about it. */
+    /**
+     * Old message formats have no epoch. If compaction has removed the record, the batch is a later one, and says
+     * nothing about it.
+     */
     private static int epochBelow(long endOffset, RecordBatch batch) {
         return batch.magic() >= RecordBatch.MAGIC_VALUE_V2 && batch.baseOffset() < endOffset
                 ? batch.partitionLeaderEpoch()

@@ -38,7 +38,10 @@ public final class LogDirsFormat {
         return error == Errors.NONE && response.results().isEmpty() ? Errors.CLUSTER_AUTHORIZATION_FAILED : error;
     }
 
-    /** Returns the size of each replica in bytes. The future copy of a replica that moves to another directory is left out. */
+    /**
+     * Returns the size of each replica in bytes. The future copy of a replica that moves to another directory is left
+     * out.
+     */
     public static Map<PartitionId, Long> sizes(DescribeLogDirsResponseData response) {
         Map<PartitionId, Long> sizes = new HashMap<>();
         for (DescribeLogDirsResult directory : response.results()) {

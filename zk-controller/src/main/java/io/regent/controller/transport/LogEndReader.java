@@ -20,10 +20,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * Reads where a broker's logs end, with requests that any replica serves. ListOffsets with the debugging replica id returns the log
- * start and end offsets. A consumer's Fetch beyond the end returns where its last fetched epoch ends (KIP-595), which drives an {@link EpochSearch}
- * and transfers no records. Brokers before Kafka 2.7 need the {@link LastBatchReader} instead, which also reads checksums.
- * Used once, on the connection's event loop.
+ * Reads where a broker's logs end, with requests that any replica serves. ListOffsets with the debugging replica id
+ * returns the log start and end offsets. A consumer's Fetch beyond the end returns where its last fetched epoch ends
+ * (KIP-595), which drives an {@link EpochSearch} and transfers no records. Brokers before Kafka 2.7 need the
+ * {@link LastBatchReader} instead, which also reads checksums. Used once, on the connection's event loop.
  */
 final class LogEndReader {
 

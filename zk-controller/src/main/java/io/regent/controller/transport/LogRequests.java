@@ -24,7 +24,10 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
-/** Sends ListOffsets and Fetch for partitions, and returns the results by partition. Called on the connection's event loop. */
+/**
+ * Sends ListOffsets and Fetch for partitions, and returns the results by partition. Called on the connection's event
+ * loop.
+ */
 final class LogRequests {
 
     private static final short LIST_OFFSETS_LOWEST = 1;
@@ -34,7 +37,8 @@ final class LogRequests {
     /**
      * The log end offsets, which any replica reports to the debugging replica id.
      *
-     * @return offsets without an epoch, or {@link LogEnd#DENIED}; lacks the partitions that the broker cannot report now
+     * @return offsets without an epoch, or {@link LogEnd#DENIED}; lacks the partitions that the broker cannot report
+     *     now
      */
     static CompletableFuture<Map<PartitionId, LogEnd>> endOffsets(
             BrokerConnection connection, Collection<PartitionId> partitions) {

@@ -95,8 +95,8 @@ final class NettyConnection implements BrokerConnection {
     /**
      * Starts to connect. Called on the event loop.
      *
-     * <p>An outdated name may lead to another broker that has the address now, and that broker would accept requests with a higher broker
-     * epoch than its own. So a broker that is reached by name is first asked for its id.
+     * <p>An outdated name may lead to another broker that has the address now, and that broker would accept requests
+     * with a higher broker epoch than its own. So a broker that is reached by name is first asked for its id.
      */
     static NettyConnection open(
             EventLoop loop, Connector connector, int brokerId, Endpoint at, LinkSettings settings, Listener listener) {
@@ -220,8 +220,8 @@ final class NettyConnection implements BrokerConnection {
     }
 
     /**
-     * Sends a request now and then while there are no others, so that the broker does not close the connection and its login is
-     * renewed before it is needed.
+     * Sends a request now and then while there are no others, so that the broker does not close the connection and its
+     * login is renewed before it is needed.
      */
     private void keepAlive() {
         if (isIdle()) {
@@ -313,12 +313,18 @@ final class NettyConnection implements BrokerConnection {
         }
     }
 
-    /** Runs the task once the connection is closed and its obstacle, if any, is recorded: a login step may still be running. */
+    /**
+     * Runs the task once the connection is closed and its obstacle, if any, is recorded: a login step may still be
+     * running.
+     */
     void whenEnded(Runnable task) {
         Handshake.whenClosed(channel, rejected -> task.run());
     }
 
-    /** Ends a connection that was accepted. If it never became ready, the next attempt takes another address of the host. */
+    /**
+     * Ends a connection that was accepted. If it never became ready, the next attempt takes another address of the
+     * host.
+     */
     private void fail(String reason) {
         if (!closed && !wasReady) {
             Connector.routeOf(channel).ifPresent(Route::failed);

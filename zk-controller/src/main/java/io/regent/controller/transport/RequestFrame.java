@@ -10,8 +10,8 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * A complete request: length, header and body. Netty reads it in chunks as the socket accepts them, so that a large request to a slow
- * broker is never in memory as a whole. Confined to the event loop of the connection.
+ * A complete request: length, header and body. Netty reads it in chunks as the socket accepts them, so that a large
+ * request to a slow broker is never in memory as a whole. Confined to the event loop of the connection.
  */
 public final class RequestFrame implements ChunkedInput<ByteBuf> {
 

@@ -20,8 +20,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 
 /**
- * Finds out which of the controller's queries about logs and disks a broker would deny, over a connection of its own. It makes the same
- * requests, but about a partition that no topic has: a broker checks the right first, and then reads nothing. Confined to its event loop.
+ * Finds out which of the controller's queries about logs and disks a broker would deny, over a connection of its own.
+ * It makes the same requests, but about a partition that no topic has: a broker checks the right first, and then reads
+ * nothing. Confined to its event loop.
  */
 public final class RightsProbe implements BrokerConnection.Listener {
 

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Keeps one connection to a registration of a broker logged in, so that neither a takeover nor a query waits for a handshake.
- * Confined to its event loop.
+ * Keeps one connection to a registration of a broker logged in, so that neither a takeover nor a query waits for a
+ * handshake. Confined to its event loop.
  */
 final class SpareConnection implements BrokerConnection.Listener {
 

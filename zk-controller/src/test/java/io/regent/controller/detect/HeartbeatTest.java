@@ -172,8 +172,8 @@ class HeartbeatTest {
     }
 
     /**
-     * Accepts connections until there is a heartbeat on a new one, and reads it. The others are the permanent connections, which come
-     * at times of their own.
+     * Accepts connections until there is a heartbeat on a new one, and reads it. The others are the permanent
+     * connections, which come at times of their own.
      */
     private Socket acceptHeartbeat() throws IOException {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);

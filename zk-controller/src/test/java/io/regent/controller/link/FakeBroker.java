@@ -54,7 +54,9 @@ public final class FakeBroker implements AutoCloseable {
     /** Gives the answer, or null to hang up without one. */
     volatile Function<AbstractRequest, AbstractResponse> answers = FakeBroker::obedient;
 
-    /** As Apache Kafka's broker answers when it is asked whether it has heard of any; null for one that is not Kafka's. */
+    /**
+     * As Apache Kafka's broker answers when it is asked whether it has heard of any; null for one that is not Kafka's.
+     */
     volatile Boolean knowsBrokers;
 
     /** How often it hangs up on that first. */

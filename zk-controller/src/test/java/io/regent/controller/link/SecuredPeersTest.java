@@ -37,7 +37,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The failure detector on a secured listener. Node 2 is watched; node 3 gets no heartbeats, so that node 2 can be reported. */
+/**
+ * The failure detector on a secured listener. Node 2 is watched; node 3 gets no heartbeats, so that node 2 can be
+ * reported.
+ */
 class SecuredPeersTest {
     private static final long SILENCE_MS = 600;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

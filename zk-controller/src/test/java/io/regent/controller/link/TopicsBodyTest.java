@@ -47,7 +47,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is written by hand is held against Kafka's own classes, on clusters in all the states that a partition can be in. */
+/**
+ * What is written by hand is held against Kafka's own classes, on clusters in all the states that a partition can be
+ * in.
+ */
 class TopicsBodyTest {
 
     private static final short LATEST = ApiKeys.LEADER_AND_ISR.latestVersion();
@@ -59,7 +62,10 @@ class TopicsBodyTest {
     private final ControlRequestBuilder requests =
             new ControlRequestBuilder(TERM, new LinkSettings(7, "PLAINTEXT", 30_000, 1_000_000, Optional.empty()));
 
-    /** Topics with reassignments, recovering leaders, missing leaders, states and partitions, topics without ids, and lists of many ids. */
+    /**
+     * Topics with reassignments, recovering leaders, missing leaders, states and partitions, topics without ids, and
+     * lists of many ids.
+     */
     private static ClusterImage anyCluster(long seed) {
         Random random = new Random(seed);
         List<TopicImage> topics = new ArrayList<>();

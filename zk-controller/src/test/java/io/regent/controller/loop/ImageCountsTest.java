@@ -21,7 +21,10 @@ class ImageCountsTest {
 
     private static final Replicas REPLICAS = Replicas.of(1, 2);
 
-    /** Broker 1 is live. Of the four partitions it leads one; one has no leader, one a dead leader, and one never had any. */
+    /**
+     * Broker 1 is live. Of the four partitions it leads one; one has no leader, one a dead leader, and one never had
+     * any.
+     */
     private static ClusterImage image(Set<String> deletions) {
         PartitionState[] states = {state(1), state(-1), state(2), PartitionState.NONE};
         Assignment[] assignments = {

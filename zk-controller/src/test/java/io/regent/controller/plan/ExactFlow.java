@@ -47,8 +47,8 @@ final class ExactFlow {
     }
 
     /**
-     * As {@link #replicaCost}, for a goal that copies only what is needed. The replicas that may stay either all do, or are the only choice.
-     * The others go to the racks with the fewest replicas.
+     * As {@link #replicaCost}, for a goal that copies only what is needed. The replicas that may stay either all do, or
+     * are the only choice. The others go to the racks with the fewest replicas.
      */
     static long neededCost(Layout layout, Goal goal) {
         ExactFlow flow = new ExactFlow();

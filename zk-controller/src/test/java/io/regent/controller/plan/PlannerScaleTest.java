@@ -26,7 +26,10 @@ import org.apache.kafka.admin.BrokerMetadata;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Plans for clusters of 100 and 110 brokers whose topics Kafka has placed. The long test prints the table of the manual. */
+/**
+ * Plans for clusters of 100 and 110 brokers whose topics Kafka has placed. The long test prints the table of the
+ * manual.
+ */
 class PlannerScaleTest {
 
     private static final int BROKERS = 110;

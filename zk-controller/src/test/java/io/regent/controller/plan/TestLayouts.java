@@ -60,7 +60,9 @@ final class TestLayouts {
         return new Layout(brokers, partitions, partitions.stream().anyMatch(partition -> partition.bytes() > 0));
     }
 
-    /** Up to 12 brokers in up to 4 racks, some new, drained or dead, with mixed replication factors and rack violations. */
+    /**
+     * Up to 12 brokers in up to 4 racks, some new, drained or dead, with mixed replication factors and rack violations.
+     */
     static TestLayouts random(Random random) {
         int count = 5 + random.nextInt(8);
         int rackCount = random.nextInt(5);

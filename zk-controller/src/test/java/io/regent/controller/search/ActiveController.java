@@ -24,8 +24,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The owner of {@code /controller} in a {@link Cluster}, and the znodes that it writes. It passes what happens in the cluster to a {@link
- * RegentTerm} or to the {@link KafkaController}, depending on the owner. Mutable; each cluster has its own.
+ * The owner of {@code /controller} in a {@link Cluster}, and the znodes that it writes. It passes what happens in the
+ * cluster to a {@link RegentTerm} or to the {@link KafkaController}, depending on the owner. Mutable; each cluster has
+ * its own.
  */
 final class ActiveController {
 
@@ -244,8 +245,8 @@ final class ActiveController {
     }
 
     /**
-     * A leader has written its ISR itself, and reports that seconds later. So the controller learns of the brokers first. If it then writes
-     * the state that it knows, the write fails and a new term begins.
+     * A leader has written its ISR itself, and reports that seconds later. So the controller learns of the brokers
+     * first. If it then writes the state that it knows, the write fails and a new term begins.
      */
     private void observeIsr(RegentTerm running, Choices choices) {
         RegentTerm informed = knowsBrokers(running) ? running : running.step(observe(cluster.node(owner)));

@@ -17,12 +17,18 @@ public enum BrokerRules {
         return this != REGENT;
     }
 
-    /** Whether consumers see no new records while the ISR is below {@code min.insync.replicas}. Kafka does that since 3.7. */
+    /**
+     * Whether consumers see no new records while the ISR is below {@code min.insync.replicas}. Kafka does that since
+     * 3.7.
+     */
     public boolean holdsHighWatermarkBelowMinIsr() {
         return this == REGENT || this == KAFKA_3_9;
     }
 
-    /** Whether a leader writes its ISR to ZooKeeper itself, and so needs no controller for it. Kafka does that before 2.7. */
+    /**
+     * Whether a leader writes its ISR to ZooKeeper itself, and so needs no controller for it. Kafka does that before
+     * 2.7.
+     */
     public boolean writesIsrItself() {
         return this == KAFKA_2_4;
     }

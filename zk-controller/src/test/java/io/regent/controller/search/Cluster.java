@@ -15,8 +15,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The nodes of a cluster with one partition, their sessions and their logs, and what each {@link Step} does to them. {@link
- * ActiveController} adds the controllers. Mutable: a step is applied to a copy.
+ * The nodes of a cluster with one partition, their sessions and their logs, and what each {@link Step} does to them.
+ * {@link ActiveController} adds the controllers. Mutable: a step is applied to a copy.
  */
 final class Cluster {
 
@@ -155,7 +155,10 @@ final class Cluster {
                 || (node.hasSession() && !mayRegisterEarly(node));
     }
 
-    /** A Regent broker does not wait for its old session if the controller that handles its restart is sure to be Regent's. */
+    /**
+     * A Regent broker does not wait for its old session if the controller that handles its restart is sure to be
+     * Regent's.
+     */
     private boolean mayRegisterEarly(Node node) {
         return node.isRegent()
                 && (setup.isControllerOnly(node.id)
@@ -312,7 +315,10 @@ final class Cluster {
         node.knowsKafkaBroker = node.knowsKafkaBroker || hasKafkaBroker();
     }
 
-    /** Whether the witnesses have a verdict of silence on which the controller acts. Kafka's brokers get none behind a cut. */
+    /**
+     * Whether the witnesses have a verdict of silence on which the controller acts. Kafka's brokers get none behind a
+     * cut.
+     */
     private boolean isSilent(Node node) {
         return setup.hasWitnesses() && (node.isCut ? node.isRegent() : node.isPauseReported);
     }

@@ -2,7 +2,10 @@ package io.regent.controller.search;
 
 import io.regent.metadata.Replicas;
 
-/** A hash of 64 bits by which the search recognizes a state. Among ten million states, a collision has a chance of 3 in a million. */
+/**
+ * A hash of 64 bits by which the search recognizes a state. Among ten million states, a collision has a chance of 3 in
+ * a million.
+ */
 final class Fingerprint {
     private long hash;
 

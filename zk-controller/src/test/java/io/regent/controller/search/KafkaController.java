@@ -6,8 +6,9 @@ import io.regent.metadata.Replicas;
 import java.util.OptionalInt;
 
 /**
- * A model of what the ZooKeeper-mode controller of Apache Kafka 3.9 decides for one partition. It knows only which brokers are
- * registered: it has no failure detector, and it does not notice a restart that happened before its term. Pure.
+ * A model of what the ZooKeeper-mode controller of Apache Kafka 3.9 decides for one partition. It knows only which
+ * brokers are registered: it has no failure detector, and it does not notice a restart that happened before its term.
+ * Pure.
  *
  * <p>In all methods {@code live} holds the registered brokers after the event.
  *
@@ -19,14 +20,17 @@ public record KafkaController(int epoch, Replicas replicas, boolean unclean) {
     /**
      * The term begins.
      *
-     * @param gone the replicas that are not registered, in the order in which they are removed from the ISR. Kafka's order is that
-     *     of a hash map
+     * @param gone the replicas that are not registered, in the order in which they are removed from the ISR. Kafka's
+     *     order is that of a hash map
      */
     public PartitionState takeOver(PartitionState state, Replicas gone, Replicas live) {
         return electIfOffline(removeAll(state, gone), live);
     }
 
-    /** Registrations have ended. A broker that has registered again meanwhile is handled as one that goes and then starts. */
+    /**
+     * Registrations have ended. A broker that has registered again meanwhile is handled as one that goes and then
+     * starts.
+     */
     public PartitionState brokersGone(PartitionState state, Replicas gone, Replicas live) {
         return removeAll(electIfOffline(state, live), gone);
     }

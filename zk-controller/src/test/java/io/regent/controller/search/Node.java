@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One node of a {@link Cluster}: its process, its session, its disk, and what it knows. Mutable; each cluster has copies of its own. */
+/**
+ * One node of a {@link Cluster}: its process, its session, its disk, and what it knows. Mutable; each cluster has
+ * copies of its own.
+ */
 final class Node {
 
     enum Status {
@@ -40,7 +43,10 @@ final class Node {
     /** Whether Regent's controller has removed the registration of a session that lasts. */
     boolean isDeregistered;
 
-    /** The number of the step since which ZooKeeper has not heard from the session; 0 while it does, and without a session. */
+    /**
+     * The number of the step since which ZooKeeper has not heard from the session; 0 while it does, and without a
+     * session.
+     */
     int silentSince;
 
     /** What the mark of the registration says. */

@@ -10,9 +10,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Tries every history of a setup, those with fewer faults first, and explores each state once. Used by one thread.
- */
+/** Tries every history of a setup, those with fewer faults first, and explores each state once. Used by one thread. */
 final class Search {
 
     /**

@@ -4,8 +4,8 @@ import io.regent.metadata.Replicas;
 import java.util.List;
 
 /**
- * The cluster that a search begins with. Its nodes have the ids from 1 on. The first of them hold the replicas of the one partition,
- * which node 1 leads, and the last node is the controller.
+ * The cluster that a search begins with. Its nodes have the ids from 1 on. The first of them hold the replicas of the
+ * one partition, which node 1 leads, and the last node is the controller.
  *
  * @param replicaCount 2 or 3
  * @param minIsr the first value of {@code min.insync.replicas}

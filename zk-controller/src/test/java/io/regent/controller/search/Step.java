@@ -1,8 +1,8 @@
 package io.regent.controller.search;
 
 /**
- * Something that an operator, a client or a machine does. Controllers and brokers have reacted to a step before the next one begins,
- * but followers copy records only in a step of their own, and sessions last until a step ends them.
+ * Something that an operator, a client or a machine does. Controllers and brokers have reacted to a step before the
+ * next one begins, but followers copy records only in a step of their own, and sessions last until a step ends them.
  *
  * @param node the node that it happens to, or 0
  */

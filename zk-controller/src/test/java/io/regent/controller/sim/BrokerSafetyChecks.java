@@ -18,8 +18,8 @@ import org.slf4j.helpers.MessageFormatter;
 final class BrokerSafetyChecks {
 
     /**
-     * How long an old leader may go on that the controller can reach. The records that it acknowledges meanwhile with acks=1
-     * are lost, as in Apache Kafka. Enough for a few requests that time out and are sent again.
+     * How long an old leader may go on that the controller can reach. The records that it acknowledges meanwhile with
+     * acks=1 are lost, as in Apache Kafka. Enough for a few requests that time out and are sent again.
      */
     private static final long HANDOVER_MS = 15_000;
 
@@ -27,15 +27,18 @@ final class BrokerSafetyChecks {
     private static final long PAUSED_MS = 1_000;
 
     /**
-     * The session of a dead broker ends in this time, also if ZooKeeper was away meanwhile. A broker that is still registered
-     * then is alive, whatever was reported before.
+     * The session of a dead broker ends in this time, also if ZooKeeper was away meanwhile. A broker that is still
+     * registered then is alive, whatever was reported before.
      */
     private static final long DEAD_FOR_SURE_MS = 20_000;
 
     /** How often a second an error may make a leader retry the same request: each retry costs a write transaction. */
     private static final int MAX_RETRIES_PER_SECOND = 50;
 
-    /** How long a Regent broker may take to notice a suspicion: its ZooKeeper server may lag, and a read may be repeated. */
+    /**
+     * How long a Regent broker may take to notice a suspicion: its ZooKeeper server may lag, and a read may be
+     * repeated.
+     */
     private static final long FENCING_MS = 5_000;
 
     private final SafetyChecks safetyChecks;
@@ -97,7 +100,10 @@ final class BrokerSafetyChecks {
         }
     }
 
-    /** @param isSuspected whether this Regent broker reaches ZooKeeper, and is reported there or has lost its registration */
+    /**
+     * @param isSuspected whether this Regent broker reaches ZooKeeper, and is reported there or has lost its
+     *     registration
+     */
     void acceptedWrite(int broker, PartitionId partition, boolean isSuspected) {
         Leader leader = new Leader(broker, partition);
         Unfenced before = unfenced.remove(leader);
@@ -151,10 +157,10 @@ final class BrokerSafetyChecks {
     }
 
     /**
-     * A broker of Apache Kafka handles its first LeaderAndIsr after a start. That request must name all of its replicas: the
-     * broker resets the high watermarks of the others to 0, and its transaction coordinator treats partitions that are
-     * missing and not new as deleted. A controller that was elected after the broker registered assumes that the broker knows
-     * its replicas, as Kafka's does; it is not checked.
+     * A broker of Apache Kafka handles its first LeaderAndIsr after a start. That request must name all of its
+     * replicas: the broker resets the high watermarks of the others to 0, and its transaction coordinator treats
+     * partitions that are missing and not new as deleted. A controller that was elected after the broker registered
+     * assumes that the broker knows its replicas, as Kafka's does; it is not checked.
      */
     void firstLeaderAndIsr(
             int broker,

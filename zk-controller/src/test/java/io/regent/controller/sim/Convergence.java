@@ -155,7 +155,8 @@ final class Convergence {
     }
 
     /**
-     * Whether the controller may assume that this broker leads: one that refuses all controllers reports no offline replicas.
+     * Whether the controller may assume that this broker leads: one that refuses all controllers reports no offline
+     * replicas.
      */
     private boolean seemsToLead(int id, PartitionId partition) {
         SimNode node = world.nodes().get(id);
@@ -225,7 +226,10 @@ final class Convergence {
                 held);
     }
 
-    /** The controller is the only regular writer of states, and notices one written by hand when it next writes that state. */
+    /**
+     * The controller is the only regular writer of states, and notices one written by hand when it next writes that
+     * state.
+     */
     private boolean isRewritten(String topic, int partition) {
         return world.safetyChecks().isRewritten(new PartitionId(topic, partition));
     }

@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The end of a simulation: the cluster must recover by itself as far as it can, and completely once an operator has repaired
- * the remaining nodes.
+ * The end of a simulation: the cluster must recover by itself as far as it can, and completely once an operator has
+ * repaired the remaining nodes.
  */
 final class FinalRecovery {
 
@@ -22,7 +22,9 @@ final class FinalRecovery {
     /** This many checks in a row must find the cluster recovered, under one controller. */
     private static final int LOOKS = 3;
 
-    /** A wrong controller epoch takes up to ten terms to correct, and each node that an operator restarts may cost two. */
+    /**
+     * A wrong controller epoch takes up to ten terms to correct, and each node that an operator restarts may cost two.
+     */
     private static final int MAX_TERMS = 25;
 
     private final SimWorld world;
@@ -42,7 +44,10 @@ final class FinalRecovery {
         return unfinished;
     }
 
-    /** Waits until an open plan has ended, and the cluster is at rest again. Returns the same as {@link #await(SimWorld)}. */
+    /**
+     * Waits until an open plan has ended, and the cluster is at rest again. Returns the same as
+     * {@link #await(SimWorld)}.
+     */
     static String awaitEndOfPlan(SimWorld world, Runnable unblock) {
         if (world.storedPlan().open().isEmpty()) {
             return "";

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Known problems of Apache Kafka's brokers under Regent's controllers, reproduced in a simulated cluster. The simulator's
- * safety checks apply too.
+ * Known problems of Apache Kafka's brokers under Regent's controllers, reproduced in a simulated cluster. The
+ * simulator's safety checks apply too.
  */
 class KafkaClusterTest {
 

@@ -39,7 +39,10 @@ class KafkaControllerBugsTest {
     private static final PartitionId PARTITION = new PartitionId("t", 0);
     private static final long SESSION_MS = 6_000;
     private static final long PATIENCE_MS = 60_000;
-    /** A cluster of three ordinary nodes without unclean leader election. Nodes 1 and 2 have the partition, and 3 controls. */
+    /**
+     * A cluster of three ordinary nodes without unclean leader election. Nodes 1 and 2 have the partition, and 3
+     * controls.
+     */
     private static final long SEED = firstSeedOfThree();
 
     private static AutoCloseable quiet;

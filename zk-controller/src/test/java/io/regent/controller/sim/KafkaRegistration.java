@@ -13,8 +13,8 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs.Ids;
 
 /**
- * Registers a simulated broker of Apache Kafka, once in each session. It does not check its znode afterwards: if that is
- * removed, the broker stays unregistered until its session ends or it is restarted.
+ * Registers a simulated broker of Apache Kafka, once in each session. It does not check its znode afterwards: if that
+ * is removed, the broker stays unregistered until its session ends or it is restarted.
  */
 final class KafkaRegistration implements ZkSession.Listener {
 

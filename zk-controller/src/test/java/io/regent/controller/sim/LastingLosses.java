@@ -21,8 +21,8 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 
 /**
- * Checks that every plan ends and that healing restores every partition, while enough brokers live. A recovered cluster loses two brokers
- * or log directories for good, if possible targets of running moves. No operator helps.
+ * Checks that every plan ends and that healing restores every partition, while enough brokers live. A recovered cluster
+ * loses two brokers or log directories for good, if possible targets of running moves. No operator helps.
  */
 final class LastingLosses {
     /** Three replicas still find a place when two brokers are lost and one is drained. */

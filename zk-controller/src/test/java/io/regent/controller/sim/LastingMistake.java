@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that one mistake of an operator stays with its node. A recovered cluster gets the mistake, and later a healthy node is
- * restarted. The healthy brokers must continue to serve, under a controller that can serve them.
+ * Checks that one mistake of an operator stays with its node. A recovered cluster gets the mistake, and later a healthy
+ * node is restarted. The healthy brokers must continue to serve, under a controller that can serve them.
  */
 final class LastingMistake {
 
@@ -20,7 +20,10 @@ final class LastingMistake {
     private static final long LOOK_MS = 500;
     private static final int LONGEST_ABSENCE_MS = 9_000;
 
-    /** Two nodes stop, and each may cost a term, another for its return, and some for ISRs that leaders write themselves. */
+    /**
+     * Two nodes stop, and each may cost a term, another for its return, and some for ISRs that leaders write
+     * themselves.
+     */
     private static final int MAX_TERMS = 8;
 
     private final SimWorld world;

@@ -10,13 +10,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks that a yes of maintenance stays true. From the moment at which the controller knows the marks and {@link RestartCheck} admits
- * them, until the marks change, no reassignment may end with a partition that depends on the marked brokers more than it did.
+ * Checks that a yes of maintenance stays true. From the moment at which the controller knows the marks and
+ * {@link RestartCheck} admits them, until the marks change, no reassignment may end with a partition that depends on
+ * the marked brokers more than it did.
  */
 final class MaintenanceChecks {
     private final SimWorld world;
 
-    /** The replicas that each partition had when it was last not being reassigned. Those of which the check has warned are left out. */
+    /**
+     * The replicas that each partition had when it was last not being reassigned. Those of which the check has warned
+     * are left out.
+     */
     private final Map<PartitionId, Replicas> settled = new HashMap<>();
 
     private Set<Integer> admitted = Set.of();

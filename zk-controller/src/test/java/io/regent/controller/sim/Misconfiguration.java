@@ -77,8 +77,8 @@ final class Misconfiguration {
     }
 
     /**
-     * This node gives up its id, or its session has ended. A copy would now get the id, in Apache Kafka too, so the simulation ends
-     * the copy instead.
+     * This node gives up its id, or its session has ended. A copy would now get the id, in Apache Kafka too, so the
+     * simulation ends the copy instead.
      */
     void idIsFree(int nodeId) {
         copy.filter(machine -> machine.id() == nodeId).ifPresent(SimNode::remove);

@@ -6,7 +6,10 @@ enum Mistake {
     COPIED_CONFIGURATION,
     /** A broker advertises an address at which nobody reaches it. It still reaches the others. */
     WRONG_ADDRESS,
-    /** A broker has an authorizer and no super users, so it denies every request of other nodes, and of its own controller. */
+    /**
+     * A broker has an authorizer and no super users, so it denies every request of other nodes, and of its own
+     * controller.
+     */
     DENIES_CLUSTER_ACTION,
     /** The controllers may not describe topics, and so learn nothing about logs. */
     NO_DESCRIBE,

@@ -22,7 +22,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.slf4j.helpers.MessageFormatter;
 
-/** Checks each change of an assignment against the approved plan, the requests of clients and the marks. It knows nothing of the executor. */
+/**
+ * Checks each change of an assignment against the approved plan, the requests of clients and the marks. It knows
+ * nothing of the executor.
+ */
 final class MoveChecks {
     private final SimWorld world;
     private final SafetyChecks znodes;
@@ -40,7 +43,10 @@ final class MoveChecks {
     /** What a tool last wrote into {@code /admin/reassign_partitions}. */
     private Map<PartitionId, Replicas> ordered = Map.of();
 
-    /** Until a broker has reported {@code min.insync.replicas}, the controller moves replicas without regard to it, as Kafka's does. */
+    /**
+     * Until a broker has reported {@code min.insync.replicas}, the controller moves replicas without regard to it, as
+     * Kafka's does.
+     */
     private int minIsr = 1;
 
     /** A move that the plan has begun, and whose removed replicas are still in the topic's znode. */
@@ -342,7 +348,10 @@ final class MoveChecks {
         world.counters().count(PlanEvent.MOVE_CANCELLED);
     }
 
-    /** Nothing may be copied without its throttle. A cancellation may leave a move that is stuck, if the status names it. */
+    /**
+     * Nothing may be copied without its throttle. A cancellation may leave a move that is stuck, if the status names
+     * it.
+     */
     void planEnded(PlanStatus status) {
         running.keySet()
                 .forEach(partition -> check(

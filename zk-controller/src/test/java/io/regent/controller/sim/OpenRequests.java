@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** The requests of clients that a controller may still carry out. A change that none of them explains is the controller's own. */
+/**
+ * The requests of clients that a controller may still carry out. A change that none of them explains is the
+ * controller's own.
+ */
 final class OpenRequests {
     /** A write may reach ZooKeeper after the connection has broken and the client was refused. */
     private static final long IN_FLIGHT_MS = 1_000;

@@ -32,7 +32,9 @@ final class PlanConvergence {
         this.stored = world.storedPlan();
     }
 
-    /** Empty if the marks are respected, and the plan has ended and left nothing, or gives true reasons why it has not. */
+    /**
+     * Empty if the marks are respected, and the plan has ended and left nothing, or gives true reasons why it has not.
+     */
     static List<String> unfinished(SimWorld world, Set<Integer> needOperator) {
         PlanConvergence convergence = new PlanConvergence(world, needOperator);
         world.safetyChecks().states().forEach(convergence::leader);

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Ends a term between two particular writes of a plan, which random failures rarely hit. All checks of the simulation apply. */
+/**
+ * Ends a term between two particular writes of a plan, which random failures rarely hit. All checks of the simulation
+ * apply.
+ */
 class PlanFailoverTest {
     private static final PartitionId PARTITION = new PartitionId("a", 0);
     private static final TopicId TOPIC_ID = new TopicId(1, 2);

@@ -99,7 +99,9 @@ final class RandomEvents {
         }
     }
 
-    /** These worlds have more elections instead: of leaders, and between the controllers of Regent and of Apache Kafka. */
+    /**
+     * These worlds have more elections instead: of leaders, and between the controllers of Regent and of Apache Kafka.
+     */
     private void provokeElections() {
         switch (clock.chance(8)) {
             case 0 -> manualWrites.removeController();
@@ -266,7 +268,10 @@ final class RandomEvents {
         }
     }
 
-    /** Several nodes die within moments, some with their machines or disks. Some stay away for longer than the controller waits. */
+    /**
+     * Several nodes die within moments, some with their machines or disks. Some stay away for longer than the
+     * controller waits.
+     */
     private void staggeredDeaths() {
         for (SimNode node : world.nodes().values()) {
             if (!clock.oneIn(3)) {

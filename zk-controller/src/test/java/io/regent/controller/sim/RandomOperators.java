@@ -33,7 +33,10 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 
-/** Operators who store and steer plans and mark brokers, by the code that the commands use, and others who work beside them with Kafka's tools. */
+/**
+ * Operators who store and steer plans and mark brokers, by the code that the commands use, and others who work beside
+ * them with Kafka's tools.
+ */
 final class RandomOperators {
     /** Differs from every rate that others set. */
     static final long PLAN_BYTES_PER_SECOND = 10_000_000;
@@ -87,7 +90,10 @@ final class RandomOperators {
         run(read -> read.openPlan().isPresent() ? CompletableFuture.completedFuture(true) : storePlan(read));
     }
 
-    /** Marks some brokers of a partition that is being moved, in place of those in maintenance, if the check of the command admits them. */
+    /**
+     * Marks some brokers of a partition that is being moved, in place of those in maintenance, if the check of the
+     * command admits them.
+     */
     private void enterMaintenanceDuringMove() {
         List<PartitionId> moving = world.moveChecks().moving();
         Optional<SimNode> active = world.activeController();

@@ -28,8 +28,8 @@ import org.apache.kafka.common.message.LeaderAndIsrRequestData.LeaderAndIsrParti
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Checks every change of the znodes and every state that a broker accepts, and reports a violation
- * at once. It knows what clients requested, but not how the controller decides.
+ * Checks every change of the znodes and every state that a broker accepts, and reports a violation at once. It knows
+ * what clients requested, but not how the controller decides.
  */
 final class SafetyChecks {
 
@@ -50,7 +50,8 @@ final class SafetyChecks {
     /** By partition, the brokers that had a replica, and the transaction that moved it away. */
     private final Map<Replica, Map<Integer, Long>> moved = new HashMap<>();
     /**
-     * The ids of topics that were removed by hand, by name: writes in flight for one may reach the next topic of that name.
+     * The ids of topics that were removed by hand, by name: writes in flight for one may reach the next topic of that
+     * name.
      */
     private final Map<String, Set<TopicId>> removedByHand = new HashMap<>();
 
@@ -121,16 +122,16 @@ final class SafetyChecks {
     }
 
     /**
-     * Whether this topic is gone and its brokers may keep their replicas, because the controller did not know where they
-     * were: the znode was unreadable when the topic was deleted, or was removed by hand.
+     * Whether this topic is gone and its brokers may keep their replicas, because the controller did not know where
+     * they were: the znode was unreadable when the topic was deleted, or was removed by hand.
      */
     boolean isUnknowable(Uuid topic) {
         return unknowable.contains(new TopicId(topic.getMostSignificantBits(), topic.getLeastSignificantBits()));
     }
 
     /**
-     * Whether this broker had a replica that was moved away and whose topic was deleted since. If it missed the StopReplica,
-     * no controller knows about the replica any more.
+     * Whether this broker had a replica that was moved away and whose topic was deleted since. If it missed the
+     * StopReplica, no controller knows about the replica any more.
      */
     boolean isForgotten(int broker, Uuid topic, PartitionId partition) {
         TopicId id = new TopicId(topic.getMostSignificantBits(), topic.getLeastSignificantBits());

@@ -46,9 +46,9 @@ import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.apache.kafka.common.requests.UpdateMetadataResponse;
 
 /**
- * A broker from one start to the next: its replicas, its metadata, and how it handles a controller's requests. Checks and
- * errors are those of Apache Kafka's brokers in ZooKeeper mode; where Regent's brokers are more lenient, a broker of
- * Regent's is too. Its logs outlive it.
+ * A broker from one start to the next: its replicas, its metadata, and how it handles a controller's requests. Checks
+ * and errors are those of Apache Kafka's brokers in ZooKeeper mode; where Regent's brokers are more lenient, a broker
+ * of Regent's is too. Its logs outlive it.
  */
 final class SimBroker {
 
@@ -89,7 +89,9 @@ final class SimBroker {
         /** The request was refused: the leader waits for the next LeaderAndIsr. */
         boolean refused;
 
-        /** The broker epochs of the requested members, when they had caught up; Regent's leaders send them (KIP-903). */
+        /**
+         * The broker epochs of the requested members, when they had caught up; Regent's leaders send them (KIP-903).
+         */
         Map<Integer, Long> requestedEpochs = Map.of();
 
         LeaderConfirmation confirmation = LeaderConfirmation.NONE;

@@ -4,7 +4,10 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Random;
 
-/** The virtual time and the only random source of a simulation: the same seed gives the same history. Used by one thread. */
+/**
+ * The virtual time and the only random source of a simulation: the same seed gives the same history. Used by one
+ * thread.
+ */
 public final class SimClock {
 
     /** How long a message or a thread's turn usually takes at most. */

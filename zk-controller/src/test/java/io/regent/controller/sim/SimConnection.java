@@ -10,8 +10,8 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.Watcher.Event.EventType;
 
 /**
- * A session's connection to one server: requests and replies in order, the session's watches on that server, and the break
- * that loses either the requests in flight or only their replies.
+ * A session's connection to one server: requests and replies in order, the session's watches on that server, and the
+ * break that loses either the requests in flight or only their replies.
  */
 final class SimConnection {
 
@@ -141,8 +141,8 @@ final class SimConnection {
     }
 
     /**
-     * The server is silent for this long. The session may move meanwhile; what it has sent still reaches the leader afterwards,
-     * before or after the session's next connection does.
+     * The server is silent for this long. The session may move meanwhile; what it has sent still reaches the leader
+     * afterwards, before or after the session's next connection does.
      */
     void fallSilent(int ms) {
         List.of(toServer, toLeader, toClient).forEach(pipe -> pipe.hold(ms));

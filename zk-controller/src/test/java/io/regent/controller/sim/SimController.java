@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The controller of a simulated node, from one start to the next, wired as in {@code BrokerServer}. Store, loop and channels
- * are the real ones; ZooKeeper, network and time are simulated.
+ * The controller of a simulated node, from one start to the next, wired as in {@code BrokerServer}. Store, loop and
+ * channels are the real ones; ZooKeeper, network and time are simulated.
  */
 final class SimController {
 

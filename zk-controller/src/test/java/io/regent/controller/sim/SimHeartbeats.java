@@ -1,8 +1,8 @@
 package io.regent.controller.sim;
 
 /**
- * Simulated heartbeats. Every running node that can reach a paused one reports it dead after the timeout.
- * Half of the simulations have no heartbeats.
+ * Simulated heartbeats. Every running node that can reach a paused one reports it dead after the timeout. Half of the
+ * simulations have no heartbeats.
  */
 final class SimHeartbeats {
 

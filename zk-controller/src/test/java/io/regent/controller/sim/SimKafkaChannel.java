@@ -20,7 +20,10 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.LeaderAndIsrRequest;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 
-/** Sends the requests of one term of Apache Kafka's controller to one registration of a broker, one at a time, until each has a response. */
+/**
+ * Sends the requests of one term of Apache Kafka's controller to one registration of a broker, one at a time, until
+ * each has a response.
+ */
 final class SimKafkaChannel implements BrokerConnection.Listener {
 
     private static final long RECONNECT_MS = 300;

@@ -17,8 +17,9 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs.Ids;
 
 /**
- * The controller in a simulated broker of Apache Kafka, from one start to the next. It runs for {@code /controller} whenever that is
- * vacant. While it is connected, it reads ZooKeeper's committed state directly; it writes through its session.
+ * The controller in a simulated broker of Apache Kafka, from one start to the next. It runs for {@code /controller}
+ * whenever that is vacant. While it is connected, it reads ZooKeeper's committed state directly; it writes through its
+ * session.
  */
 final class SimKafkaController implements ZkSession.Listener {
 

@@ -33,8 +33,8 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 
 /**
- * One term of Apache Kafka's controller: it elects leaders, changes ISRs and handles controlled shutdowns, one event at a time.
- * {@link KafkaController} makes the decisions.
+ * One term of Apache Kafka's controller: it elects leaders, changes ISRs and handles controlled shutdowns, one event at
+ * a time. {@link KafkaController} makes the decisions.
  */
 final class SimKafkaTerm {
 
@@ -142,7 +142,9 @@ final class SimKafkaTerm {
         return new ArrayList<>(List.of(Op.check(ControllerEpochZnode.PATH, epochVersion)));
     }
 
-    /** Kafka writes a state several times for one event. Here only the last one is written, in the next leader epoch. */
+    /**
+     * Kafka writes a state several times for one event. Here only the last one is written, in the next leader epoch.
+     */
     private List<Op> decideAll(Rule rule) {
         List<Op> ops = guard();
         znodes.states().forEach((partition, state) -> {

@@ -125,7 +125,9 @@ final class SimLink implements BrokerConnection {
         });
     }
 
-    /** @param request runs on the broker; the supplier that it returns runs on the controller, which reads the response */
+    /**
+     * @param request runs on the broker; the supplier that it returns runs on the controller, which reads the response
+     */
     private <T> CompletableFuture<T> call(Supplier<Supplier<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         if (closed) {

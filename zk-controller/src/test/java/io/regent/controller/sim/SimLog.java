@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The records of one replica, by number. They survive a restart of the process; unflushed ones do not survive a failure of
- * the machine.
+ * The records of one replica, by number. They survive a restart of the process; unflushed ones do not survive a failure
+ * of the machine.
  */
 final class SimLog {
 
@@ -71,7 +71,9 @@ final class SimLog {
                 .startingAt(start);
     }
 
-    /** Copies the leader's log. A record that the leader has in another epoch is truncated too: it was retried there. */
+    /**
+     * Copies the leader's log. A record that the leader has in another epoch is truncated too: it was retried there.
+     */
     void follow(SimLog leader) {
         int same = Math.min(records.size(), leader.records.size());
         while (same > 0 && !hasSameEntry(leader, same - 1)) {

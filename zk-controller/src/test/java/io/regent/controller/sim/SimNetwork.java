@@ -20,7 +20,9 @@ final class SimNetwork {
     /** How long a client or broker waits for a response. */
     private static final long REQUEST_TIMEOUT_MS = 3_000;
 
-    /** A kernel repeats what was sent on a connection that was closed without a reset, as Kafka's brokers close theirs. */
+    /**
+     * A kernel repeats what was sent on a connection that was closed without a reset, as Kafka's brokers close theirs.
+     */
     private static final int LATEST_MS = 12_000;
 
     private static final int LATEST_HEARTBEAT_MS = 1_000;

@@ -113,7 +113,10 @@ final class SimNode {
         return usesOldestVersions;
     }
 
-    /** Another machine, with an empty disk, on which Regent is configured with this node's id and mostly with its address. */
+    /**
+     * Another machine, with an empty disk, on which Regent is configured with this node's id and mostly with its
+     * address.
+     */
     SimNode copy() {
         SimNode copy = new SimNode(world, id, false, role.isKafka() ? SimRole.ORDINARY : role);
         copy.addresses = world.clock().oneIn(4) ? -1 : addresses;
@@ -133,7 +136,10 @@ final class SimNode {
         return mistake.equals(Optional.of(other));
     }
 
-    /** Whether connections to the advertised address succeed. Apache Kafka's brokers listen only once they have registered. */
+    /**
+     * Whether connections to the advertised address succeed. Apache Kafka's brokers listen only once they have
+     * registered.
+     */
     boolean acceptsConnections() {
         return isUp() && !runsWith(Mistake.WRONG_ADDRESS) && (!role.isKafka() || brokerEpoch() >= 0);
     }
@@ -359,8 +365,8 @@ final class SimNode {
     }
 
     /**
-     * Whether the broker has received a controller epoch higher than the real one, and so refuses all controllers until it
-     * restarts.
+     * Whether the broker has received a controller epoch higher than the real one, and so refuses all controllers until
+     * it restarts.
      */
     boolean ignoresControllers() {
         return broker.controllerEpoch() > world.safetyChecks().controllerEpoch();
@@ -475,7 +481,9 @@ final class SimNode {
         world.recordChecks().logsWereDamaged(this);
     }
 
-    /** Logs can also be damaged under a kernel that keeps running, and which then shows that the last process is dead. */
+    /**
+     * Logs can also be damaged under a kernel that keeps running, and which then shows that the last process is dead.
+     */
     private void mayReboot() {
         boots += world.clock().chance(2);
     }
@@ -525,7 +533,8 @@ final class SimNode {
     }
 
     /**
-     * The failure detector of this node reports another one dead. Returns the broker epoch that it reported, if it knows one.
+     * The failure detector of this node reports another one dead. Returns the broker epoch that it reported, if it
+     * knows one.
      */
     Optional<Long> suspect(int other) {
         return isUp() ? simController.flatMap(mine -> mine.suspect(other)) : Optional.empty();

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The producers of all partitions. Each partition has an idempotent one with acks=all, which repeats its record at every leader
- * until it is acknowledged, and one with acks=1, which writes meanwhile.
+ * The producers of all partitions. Each partition has an idempotent one with acks=all, which repeats its record at
+ * every leader until it is acknowledged, and one with acks=1, which writes meanwhile.
  */
 final class SimProducers {
 
@@ -22,7 +22,9 @@ final class SimProducers {
         this.clock = clock;
     }
 
-    /** The producers have no new records for this time, and only retry. So logs keep the ends that a failure has left. */
+    /**
+     * The producers have no new records for this time, and only retry. So logs keep the ends that a failure has left.
+     */
     void idleFor(long ms) {
         idleUntilMs = clock.nowMs() + ms;
     }

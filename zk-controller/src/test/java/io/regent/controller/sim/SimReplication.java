@@ -22,9 +22,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
-/**
- * A simulated broker as a leader: it appends records, checks which replicas follow, commits, and changes the ISR.
- */
+/** A simulated broker as a leader: it appends records, checks which replicas follow, commits, and changes the ISR. */
 final class SimReplication {
 
     /** How often a leader checks which replicas follow it. */
@@ -107,7 +105,9 @@ final class SimReplication {
         return keepsOut;
     }
 
-    /** All of the ISR have the leader's log. A consumer reads each record as soon as the high watermark has passed it. */
+    /**
+     * All of the ISR have the leader's log. A consumer reads each record as soon as the high watermark has passed it.
+     */
     private void commit(PartitionId partition, SimBroker.Replica replica) {
         boolean hasMinIsr = replica.isr.size() >= Math.min(world.minIsr(), replica.replicas.size());
         boolean rises = hasMinIsr || !node.rules().holdsHighWatermarkBelowMinIsr();

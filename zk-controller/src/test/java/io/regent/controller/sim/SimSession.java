@@ -15,8 +15,8 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Watcher.Event.EventType;
 
 /**
- * The ZooKeeper client of a simulated node: it keeps a connection to one of the servers, and opens a new session when the
- * last one has expired. It notifies its listeners of the same events in the same order as {@code ZooKeeperSession}.
+ * The ZooKeeper client of a simulated node: it keeps a connection to one of the servers, and opens a new session when
+ * the last one has expired. It notifies its listeners of the same events in the same order as {@code ZooKeeperSession}.
  */
 public final class SimSession implements ZkSession {
 
@@ -39,8 +39,8 @@ public final class SimSession implements ZkSession {
     private SimZkHandle handle;
     private boolean connected;
     /**
-     * Whether the server has confirmed the session on this connection. Until then calls are queued, so that they stay in
-     * order.
+     * Whether the server has confirmed the session on this connection. Until then calls are queued, so that they stay
+     * in order.
      */
     private boolean established;
 
@@ -200,8 +200,8 @@ public final class SimSession implements ZkSession {
     }
 
     /**
-     * Sends a call, or queues it until there is a connection; it fails if no server can be reached. Called by any thread of
-     * the node.
+     * Sends a call, or queues it until there is a connection; it fails if no server can be reached. Called by any
+     * thread of the node.
      */
     <T> void call(SimZkHandle opened, SimRequest<T> request) {
         if (opened.isOver() || opened != made) {

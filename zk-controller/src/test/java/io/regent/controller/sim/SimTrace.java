@@ -13,8 +13,8 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * A readable trace of a simulation: its events and the log lines of its nodes, in order. When it is off, it costs nothing and
- * records only errors with an exception.
+ * A readable trace of a simulation: its events and the log lines of its nodes, in order. When it is off, it costs
+ * nothing and records only errors with an exception.
  */
 final class SimTrace {
 

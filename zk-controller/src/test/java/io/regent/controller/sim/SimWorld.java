@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * A whole cluster on virtual time: several nodes over a simulated ZooKeeper and a simulated network. Everything that happens
- * follows from the seed. A violated safety check ends the simulation. Used by one thread.
+ * A whole cluster on virtual time: several nodes over a simulated ZooKeeper and a simulated network. Everything that
+ * happens follows from the seed. A violated safety check ends the simulation. Used by one thread.
  */
 final class SimWorld implements AutoCloseable {
 
@@ -242,8 +242,8 @@ final class SimWorld implements AutoCloseable {
     }
 
     /**
-     * Whether an allowed unclean election may have chosen this state's leader from outside the ISR. The state shows that
-     * only if the controller knows that all brokers have Kafka 3.2 or newer.
+     * Whether an allowed unclean election may have chosen this state's leader from outside the ISR. The state shows
+     * that only if the controller knows that all brokers have Kafka 3.2 or newer.
      */
     boolean isUncleanElection(PartitionState state) {
         return uncleanAllowed && (state.recovery() == LeaderRecovery.RECOVERING || hasFixedTopics());
@@ -313,8 +313,8 @@ final class SimWorld implements AutoCloseable {
     }
 
     /**
-     * Whether topics stay as a tool has created them. The simulated controller of Kafka neither moves nor deletes replicas, and old
-     * brokers do not tell two topics of one name apart.
+     * Whether topics stay as a tool has created them. The simulated controller of Kafka neither moves nor deletes
+     * replicas, and old brokers do not tell two topics of one name apart.
      */
     boolean hasFixedTopics() {
         return hasKafkaController || kafkaRules != BrokerRules.KAFKA_3_9;
@@ -394,7 +394,10 @@ final class SimWorld implements AutoCloseable {
         }
     }
 
-    /** Copies the leader's log to a replica that follows it. False if the replica does not follow it, or cannot reach it. */
+    /**
+     * Copies the leader's log to a replica that follows it. False if the replica does not follow it, or cannot reach
+     * it.
+     */
     boolean fetch(SimNode leader, int follower, PartitionId partition, SimBroker.Replica led) {
         SimNode node = nodes.get(follower);
         if (node == null || !node.isRunning() || network.isCut(leader, node) || !leader.servesOtherNodes()) {

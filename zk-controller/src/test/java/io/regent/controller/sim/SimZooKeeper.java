@@ -14,13 +14,13 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
 /**
- * A ZooKeeper ensemble on virtual time. The leader puts writes into one order; each server follows that order at its own pace
- * and serves the reads and watches of the sessions that are connected to it, so a session may see old data, but never goes
- * back in time.
+ * A ZooKeeper ensemble on virtual time. The leader puts writes into one order; each server follows that order at its
+ * own pace and serves the reads and watches of the sessions that are connected to it, so a session may see old data,
+ * but never goes back in time.
  *
- * <p>It gives ZooKeeper's guarantees and no more: a session's calls are served in order, a reply comes after the watch events
- * of what was applied before it, sessions expire at the first tick after their timeout, and a restart of the ensemble starts
- * every session's timeout again. Used by one thread.
+ * <p>It gives ZooKeeper's guarantees and no more: a session's calls are served in order, a reply comes after the watch
+ * events of what was applied before it, sessions expire at the first tick after their timeout, and a restart of the
+ * ensemble starts every session's timeout again. Used by one thread.
  */
 public final class SimZooKeeper {
 
@@ -176,7 +176,8 @@ public final class SimZooKeeper {
     /**
      * Makes all servers apply and answer each write this late, as slow disks do; 0 ends that.
      *
-     * @param exceedsSyncLimit whether each change also costs an election, which breaks all connections before the reply is sent
+     * @param exceedsSyncLimit whether each change also costs an election, which breaks all connections before the reply
+     *     is sent
      */
     void slowDown(int syncMs, boolean exceedsSyncLimit) {
         servers.forEach(server -> server.lagBy(syncMs));

@@ -4,8 +4,8 @@ import com.google.common.collect.Multiset;
 import java.util.List;
 
 /**
- * Runs the simulation of one seed until its cluster has recovered, and returns the result. Each call uses its own cluster, so
- * any thread may call it.
+ * Runs the simulation of one seed until its cluster has recovered, and returns the result. Each call uses its own
+ * cluster, so any thread may call it.
  */
 final class Simulation {
 

@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs whole clusters through random failures, seed by seed. A seed that fails is run again with its trace, which is written
- * to {@code target/simulation-seed-N.txt}.
+ * Runs whole clusters through random failures, seed by seed. A seed that fails is run again with its trace, which is
+ * written to {@code target/simulation-seed-N.txt}.
  *
- * <p>{@code -Dsim.seeds=N -Dsim.seed=S} runs N seeds from seed S on, and {@code -Dsim.happenings=H} sets the number of random
- * events in each.
+ * <p>{@code -Dsim.seeds=N -Dsim.seed=S} runs N seeds from seed S on, and {@code -Dsim.happenings=H} sets the number of
+ * random events in each.
  */
 class SimulationTest {
 

@@ -24,7 +24,10 @@ final class StoredPlan {
     private BrokerMarks marks = BrokerMarks.NONE;
     private Optional<Plan> plan = Optional.empty();
 
-    /** The open plans that were replaced since the controller last stored progress of the present one. It may still execute them. */
+    /**
+     * The open plans that were replaced since the controller last stored progress of the present one. It may still
+     * execute them.
+     */
     private final List<Plan> replaced = new ArrayList<>();
 
     private PlanProgress progress = PlanProgress.NONE;

@@ -33,7 +33,10 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** A broker with one partition of each topic, which responds at once to ListOffsets and Fetch by the rules of Apache Kafka's. */
+/**
+ * A broker with one partition of each topic, which responds at once to ListOffsets and Fetch by the rules of Apache
+ * Kafka's.
+ */
 final class FakeReplicas implements BrokerConnection {
 
     /** A batch of one record. Without an epoch it has an old format. */

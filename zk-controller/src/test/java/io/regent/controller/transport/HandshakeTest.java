@@ -15,7 +15,9 @@ import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
 
-/** A rejection shows that a broker's process runs, so the end of a connection to a dying broker must not count as one. */
+/**
+ * A rejection shows that a broker's process runs, so the end of a connection to a dying broker must not count as one.
+ */
 class HandshakeTest {
 
     private final Obstacles obstacles = new Obstacles();

@@ -24,8 +24,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * Alters the dynamic configuration of a topic, of a group, of this broker or of all brokers, after validating the result as a
- * whole.
+ * Alters the dynamic configuration of a topic, of a group, of this broker or of all brokers, after validating the
+ * result as a whole.
  *
  * <p>Any thread may call it; no call blocks. As in Kafka's ZooKeeper mode, each broker writes changes to ZooKeeper
  * itself.
@@ -116,7 +116,10 @@ public record ConfigAlterations(
                 validateOnly);
     }
 
-    /** The policy sees the result once and in advance, since the store may repeat a change, on a thread that must not block. */
+    /**
+     * The policy sees the result once and in advance, since the store may repeat a change, on a thread that must not
+     * block.
+     */
     private CompletableFuture<Void> alter(
             EntityType type,
             String name,

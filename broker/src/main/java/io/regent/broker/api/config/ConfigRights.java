@@ -6,7 +6,10 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Rights to configurations: a topic's belongs to the topic, a group's to the group, every other to the cluster. Stateless. */
+/**
+ * Rights to configurations: a topic's belongs to the topic, a group's to the group, every other to the cluster.
+ * Stateless.
+ */
 final class ConfigRights {
     private ConfigRights() {}
 

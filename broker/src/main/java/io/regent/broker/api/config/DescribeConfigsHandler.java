@@ -31,7 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves DescribeConfigs for topics, for groups, for this broker, for all brokers, and for loggers (KIP-133, KIP-226, KIP-412).
+ * Serves DescribeConfigs for topics, for groups, for this broker, for all brokers, and for loggers (KIP-133, KIP-226,
+ * KIP-412).
  *
  * <p>Any request thread may call it; a topic's overrides are read from ZooKeeper without blocking the thread.
  */

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Lets the topics of one response share their config entries where they have the same overrides. Tools describe or create all topics at
- * once, and 35 objects for each of 200,000 topics would fill the heap. Thread-safe.
+ * Lets the topics of one response share their config entries where they have the same overrides. Tools describe or
+ * create all topics at once, and 35 objects for each of 200,000 topics would fill the heap. Thread-safe.
  */
 public final class SharedEntries<T> {
     /** Clusters have few kinds of topics. The bound keeps a search short, whatever the hashes of the overrides are. */

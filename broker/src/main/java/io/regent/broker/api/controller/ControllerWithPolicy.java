@@ -24,10 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A controller that creates only the topics that {@code create.topic.policy.class.name} allows, also those made on first use.
+ * A controller that creates only the topics that {@code create.topic.policy.class.name} allows, also those made on
+ * first use.
  *
- * <p>Thread-safe. The controller validates a request first, so that the policy sees only topics that could be created, with the defaults
- * filled in, and never runs on the controller's thread.
+ * <p>Thread-safe. The controller validates a request first, so that the policy sees only topics that could be created,
+ * with the defaults filled in, and never runs on the controller's thread.
  */
 public final class ControllerWithPolicy implements LocalController {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerWithPolicy.class);

@@ -39,8 +39,8 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * Serves the requests for group offsets: OffsetCommit, OffsetFetch and OffsetDelete.
  *
- * <p>Any request thread may call it; the response to a commit is sent once it is replicated. Version 0 of OffsetCommit and
- * OffsetFetch is served by {@link ZooKeeperOffsetsHandler}.
+ * <p>Any request thread may call it; the response to a commit is sent once it is replicated. Version 0 of OffsetCommit
+ * and OffsetFetch is served by {@link ZooKeeperOffsetsHandler}.
  */
 public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler old, MetadataCache metadata) {
     private static final short FIRST_FETCH_WITH_GROUP_ERROR = 2;
@@ -132,7 +132,10 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
                 .thenApply(offsets -> withKnownErrors(group, offsets, body.version()));
     }
 
-    /** A topic that the sender may not describe gets an error if the request names it, and is left out otherwise, as are empty topics. */
+    /**
+     * A topic that the sender may not describe gets an error if the request names it, and is left out otherwise, as are
+     * empty topics.
+     */
     private static OffsetFetchResponseGroup visiblePart(
             OffsetFetchResponseGroup fetched, boolean named, Access access) {
         Predicate<String> visible = (named ? access : access.unaudited())

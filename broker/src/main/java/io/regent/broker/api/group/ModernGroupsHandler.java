@@ -18,7 +18,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Serves the heartbeats and descriptions of consumer and streams groups, and refuses share groups. Each of its two keys routes several requests: see {@link Kafka4Api}.
+ * Serves the heartbeats and descriptions of consumer and streams groups, and refuses share groups. Each of its two keys
+ * routes several requests: see {@link Kafka4Api}.
  *
  * <p>Any request thread may call it; the coordinator's threads send the responses.
  */
@@ -46,7 +47,10 @@ public record ModernGroupsHandler(GroupRequests groups, FeatureGate features, St
                 Function.identity());
     }
 
-    /** Admin clients try ConsumerGroupDescribe for every group, and fall back to DescribeGroups. So it must not switch a feature on. */
+    /**
+     * Admin clients try ConsumerGroupDescribe for every group, and fall back to DescribeGroups. So it must not switch a
+     * feature on.
+     */
     private void describe(Request request) {
         Kafka4Request body = request.body(Kafka4Request.class);
         if (!features.isEnabled(body.api() == Kafka4Api.STREAMS_GROUP_DESCRIBE ? Feature.STREAMS : Feature.GROUP)) {

@@ -42,7 +42,9 @@ record RequestingClient(Request request, StreamsTopicCreation creation) implemen
         return request.access().operationsOn(ResourceType.GROUP, groupId, GROUP_OPERATIONS);
     }
 
-    /** The calling thread serves other groups or a follower, so it must not wait for an authorizer or a quota callback. */
+    /**
+     * The calling thread serves other groups or a follower, so it must not wait for an authorizer or a quota callback.
+     */
     @Override
     public CompletableFuture<Optional<String>> createTopics(List<CreatableTopic> topics, long retryMs) {
         return CompletableFuture.supplyAsync(

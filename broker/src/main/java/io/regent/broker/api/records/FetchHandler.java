@@ -38,11 +38,13 @@ import org.apache.kafka.storage.internals.log.FetchParams;
 /**
  * Serves Fetch for consumers and followers, with and without fetch sessions.
  *
- * <p>Called by request threads; a fetch that finds fewer than min.bytes is completed later, on its request's executor. Records
- * are sent from the log's files, except to old clients that need an older format.
+ * <p>Called by request threads; a fetch that finds fewer than min.bytes is completed later, on its request's executor.
+ * Records are sent from the log's files, except to old clients that need an older format.
  */
 public final class FetchHandler implements RequestHandler, AutoCloseable {
-    /** Memory for the waiting fetches of consumers. Followers get as much again, so that consumers cannot displace them. */
+    /**
+     * Memory for the waiting fetches of consumers. Followers get as much again, so that consumers cannot displace them.
+     */
     static final int WAITS_SHARE_OF_HEAP = 8;
 
     /**

@@ -12,8 +12,8 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestUtils;
 
 /**
- * Kafka's first checks of a Produce, without iterators for what nearly every client sends: one whole batch of the present format for
- * each partition. Anything else is left to Kafka's code. Pure functions.
+ * Kafka's first checks of a Produce, without iterators for what nearly every client sends: one whole batch of the
+ * present format for each partition. Anything else is left to Kafka's code. Pure functions.
  */
 final class ProducedRecords {
     private static final int ATTRIBUTES_OFFSET = DefaultRecordBatch.CRC_OFFSET + Integer.BYTES;

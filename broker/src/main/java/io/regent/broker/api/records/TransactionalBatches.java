@@ -42,8 +42,8 @@ record TransactionalBatches(ProducerIdAndEpoch producer, Map<TopicPartition, Int
     }
 
     /**
-     * The response to an append after a verification. If that was outdated by then, the producer retries and is verified
-     * again: see {@link TransactionVerifier.Verified}.
+     * The response to an append after a verification. If that was outdated by then, the producer retries and is
+     * verified again: see {@link TransactionVerifier.Verified}.
      */
     static PartitionResponse afterVerification(PartitionResponse appended) {
         return appended.error == Errors.INVALID_TXN_STATE

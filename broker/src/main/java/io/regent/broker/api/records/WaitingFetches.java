@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Limits the memory of the fetches that wait for records, over all connections.
  *
- * <p>Any thread may call it. A wait that is ended here gets the same response as at its timeout. Its client is then throttled
- * for a moment, or it would fetch again at once and end the next wait, without end.
+ * <p>Any thread may call it. A wait that is ended here gets the same response as at its timeout. Its client is then
+ * throttled for a moment, or it would fetch again at once and end the next wait, without end.
  */
 final class WaitingFetches {
     private static final Logger LOG = LoggerFactory.getLogger(WaitingFetches.class);
@@ -49,8 +49,8 @@ final class WaitingFetches {
     }
 
     /**
-     * About how much heap a fetch takes while it waits.
-     * Partitions that it does not name belong to its session, and count against the memory for sessions.
+     * About how much heap a fetch takes while it waits. Partitions that it does not name belong to its session, and
+     * count against the memory for sessions.
      */
     static long bytesOf(FetchRequest request) {
         FetchRequestData data = request.data();
@@ -66,8 +66,8 @@ final class WaitingFetches {
     }
 
     /**
-     * Counts a fetch until it is removed, and ends the oldest waits to make room for it: ordinary clients do not wait long.
-     * The newest always waits, or a client with more partitions than the limit allows would fetch in a busy loop.
+     * Counts a fetch until it is removed, and ends the oldest waits to make room for it: ordinary clients do not wait
+     * long. The newest always waits, or a client with more partitions than the limit allows would fetch in a busy loop.
      */
     void add(FetchWait fetch, Request request) {
         long bytes = bytesOf(request.body(FetchRequest.class));

@@ -75,7 +75,9 @@ public final class ApiRouter implements RequestHandler {
             return this;
         }
 
-        /** Registers the handler of one api key behind its rule; a second handler for the same key is a wiring error. */
+        /**
+         * Registers the handler of one api key behind its rule; a second handler for the same key is a wiring error.
+         */
         public Builder register(ApiKeys key, Rule rule, RequestHandler handler) {
             if (handlers.putIfAbsent(key, guarded(rule, handler)) != null) {
                 throw new IllegalArgumentException("two handlers for api key " + key);

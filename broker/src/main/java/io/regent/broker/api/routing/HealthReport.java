@@ -11,9 +11,9 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 /**
  * What keeps partitions from taking writes, as far as one broker knows. Immutable.
  *
- * <p>Kafka's protocol has no request for this. So a broker adds the report to its ApiVersions response as a tagged field, but only for
- * the client software {@code regent-health}. Kafka's brokers answer that request without a report. The request needs no right, so a
- * report names no topics and no paths.
+ * <p>Kafka's protocol has no request for this. So a broker adds the report to its ApiVersions response as a tagged
+ * field, but only for the client software {@code regent-health}. Kafka's brokers answer that request without a report.
+ * The request needs no right, so a report names no topics and no paths.
  *
  * @param stalled whether a disk of the broker has stalled. That is the only obstacle then
  * @param obstacles clauses that name the broker; empty if it knows none

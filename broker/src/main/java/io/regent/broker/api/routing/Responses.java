@@ -21,8 +21,8 @@ public final class Responses {
     }
 
     /**
-     * As {@link #sendWhenDone}, for requests that may get no response. Every failure completes the request, Errors included: a request that
-     * is never completed blocks its connection forever.
+     * As {@link #sendWhenDone}, for requests that may get no response. Every failure completes the request, Errors
+     * included: a request that is never completed blocks its connection forever.
      */
     public static <T> void whenDone(CompletionStage<T> result, Request request, Consumer<? super T> respond) {
         result.whenComplete((value, failure) -> {

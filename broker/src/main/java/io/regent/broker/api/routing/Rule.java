@@ -10,8 +10,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The right that a sender needs for a request as a whole. The router checks it before it calls the handler, if the broker has an
- * authorizer.
+ * The right that a sender needs for a request as a whole. The router checks it before it calls the handler, if the
+ * broker has an authorizer.
  *
  * <p>Rules are immutable; any request thread may call them.
  */

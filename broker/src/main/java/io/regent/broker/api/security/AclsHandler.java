@@ -39,7 +39,10 @@ import org.apache.kafka.server.authorizer.Authorizer;
 
 /** Handles CreateAcls, DeleteAcls and DescribeAcls. Any request thread may call it. */
 public record AclsHandler(Optional<Authorizer> authorizer) {
-    /** A request that is never completed would block its connection. As Kafka's default, which is that of an idle connection. */
+    /**
+     * A request that is never completed would block its connection. As Kafka's default, which is that of an idle
+     * connection.
+     */
     private static final long MAX_WAIT_MS = 10 * 60 * 1_000;
 
     public void register(ApiRouter.Builder router) {

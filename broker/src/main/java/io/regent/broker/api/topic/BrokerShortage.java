@@ -15,14 +15,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs once for each key that topics cannot be created automatically, because there are fewer brokers than the key demands. Clients
- * repeat such a request several times a second. Any thread; no call blocks.
+ * Logs once for each key that topics cannot be created automatically, because there are fewer brokers than the key
+ * demands. Clients repeat such a request several times a second. Any thread; no call blocks.
  */
 public final class BrokerShortage {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerShortage.class);
 
-    /** The brokers of a new cluster start within about this time of each other, and clients may come before the last of them. */
+    /**
+     * The brokers of a new cluster start within about this time of each other, and clients may come before the last of
+     * them.
+     */
     public static final Duration START_GAP = Duration.ofSeconds(10);
 
     private final AbstractConfig config;

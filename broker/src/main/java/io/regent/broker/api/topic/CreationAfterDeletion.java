@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 
 /**
- * Creates topics, and repeats the request for those whose names a deletion is about to free. A deletion is acknowledged before its
- * replicas have confirmed it, and a client cannot see when they have.
+ * Creates topics, and repeats the request for those whose names a deletion is about to free. A deletion is acknowledged
+ * before its replicas have confirmed it, and a client cannot see when they have.
  *
  * <p>Any thread; no call waits.
  *

@@ -46,8 +46,8 @@ import org.apache.kafka.common.resource.ResourceType;
  * Serves Metadata and DescribeCluster. A missing topic is created if the client and the configuration allow it.
  *
  * <p>Any request thread may call it. Responses are built from the controller's UpdateMetadata requests; only the
- * controller's id comes from {@code /controller}, unless a later controller has announced itself.
- * Just after a start, responses wait a moment for the first UpdateMetadata.
+ * controller's id comes from {@code /controller}, unless a later controller has announced itself. Just after a start,
+ * responses wait a moment for the first UpdateMetadata.
  */
 public final class MetadataHandler {
     private static final short FIRST_WITH_TOPIC_IDS = 12;

@@ -28,8 +28,9 @@ import org.apache.kafka.common.requests.DeleteTopicsRequest;
 import org.apache.kafka.common.requests.DeleteTopicsResponse;
 
 /**
- * Limits the handler of CreateTopics, CreatePartitions or DeleteTopics to {@code controller_mutation_rate} (KIP-599). It passes on
- * the topics that the client's quota admits, and adds THROTTLING_QUOTA_EXCEEDED to the response for the others.
+ * Limits the handler of CreateTopics, CreatePartitions or DeleteTopics to {@code controller_mutation_rate} (KIP-599).
+ * It passes on the topics that the client's quota admits, and adds THROTTLING_QUOTA_EXCEEDED to the response for the
+ * others.
  *
  * <p>Any request thread may call it.
  */

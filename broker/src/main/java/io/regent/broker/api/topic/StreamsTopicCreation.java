@@ -19,18 +19,22 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 
 /**
- * Creates the repartition and changelog topics of streams groups. Each heartbeat asks for those that are still missing, so nothing waits
- * for the controller, and a failure is kept for a while for the following heartbeats to report.
+ * Creates the repartition and changelog topics of streams groups. Each heartbeat asks for those that are still missing,
+ * so nothing waits for the controller, and a failure is kept for a while for the following heartbeats to report.
  *
- * <p>Any thread may call it; no call blocks. The controller checks configurations and policies as for any CreateTopics request.
+ * <p>Any thread may call it; no call blocks. The controller checks configurations and policies as for any CreateTopics
+ * request.
  */
 public final class StreamsTopicCreation {
-    /** The broker's own requests share the queue to the controller. A group beyond this limit asks again with its next heartbeat. */
+    /**
+     * The broker's own requests share the queue to the controller. A group beyond this limit asks again with its next
+     * heartbeat.
+     */
     static final int MAX_REQUESTS = 100;
 
     /**
-     * The most topics of a request, and keys of a topic. The controller accepts such lists whatever their names. A longer one could close the
-     * connection, and its retries would hold up the broker's own requests.
+     * The most topics of a request, and keys of a topic. The controller accepts such lists whatever their names. A
+     * longer one could close the connection, and its retries would hold up the broker's own requests.
      */
     static final int MAX_LIST_LENGTH = 200;
 

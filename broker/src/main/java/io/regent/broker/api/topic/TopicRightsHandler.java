@@ -41,8 +41,9 @@ import org.apache.kafka.common.requests.DeleteTopicsResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Authorizes CreateTopics, CreatePartitions and DeleteTopics. It passes on the topics that the sender may change, and adds errors for the
- * others to the response. Checks of existence and configuration, policies and quotas therefore never see a denied topic.
+ * Authorizes CreateTopics, CreatePartitions and DeleteTopics. It passes on the topics that the sender may change, and
+ * adds errors for the others to the response. Checks of existence and configuration, policies and quotas therefore
+ * never see a denied topic.
  *
  * <p>Any request thread may call it.
  *
@@ -181,7 +182,10 @@ public record TopicRightsHandler(
         });
     }
 
-    /** An id that this broker cannot resolve is not passed on: the controller may know it already, and would delete its topic unchecked. */
+    /**
+     * An id that this broker cannot resolve is not passed on: the controller may know it already, and would delete its
+     * topic unchecked.
+     */
     private static Optional<DeletableTopicResult> refusal(DeleteTopicState topic, MetadataSnapshot now, Access access) {
         DeletableTopicResult result = new DeletableTopicResult()
                 .setName(topic.name())

@@ -42,8 +42,8 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 
 /**
- * Serves the requests of producers to their transaction coordinator: AddPartitionsToTxn, AddOffsetsToTxn and EndTxn. Other brokers verify
- * transactions with AddPartitionsToTxn, from version 4 on.
+ * Serves the requests of producers to their transaction coordinator: AddPartitionsToTxn, AddOffsetsToTxn and EndTxn.
+ * Other brokers verify transactions with AddPartitionsToTxn, from version 4 on.
  *
  * <p>Any request thread may call it; the coordinator's thread sends the responses.
  */

@@ -109,8 +109,8 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
     }
 
     /**
-     * If the verification was outdated at the append, the client retries and is verified again: see {@link
-     * TransactionVerifier.Verified}.
+     * If the verification was outdated at the append, the client retries and is verified again: see
+     * {@link TransactionVerifier.Verified}.
      */
     private static TxnOffsetCommitResponseData afterVerification(TxnOffsetCommitResponseData response) {
         replace(response, Errors.INVALID_TXN_STATE, Errors.COORDINATOR_LOAD_IN_PROGRESS);

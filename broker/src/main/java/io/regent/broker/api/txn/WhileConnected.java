@@ -4,8 +4,8 @@ import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 
 /**
- * Skips requests whose connection is closed. Their sender has sent them again on another one, and the producer's
- * next transaction may have begun: the stale requests would change it, or end it prematurely (KAFKA-19446).
+ * Skips requests whose connection is closed. Their sender has sent them again on another one, and the producer's next
+ * transaction may have begun: the stale requests would change it, or end it prematurely (KAFKA-19446).
  */
 public record WhileConnected(RequestHandler handler) implements RequestHandler {
     @Override

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the controller for a controlled shutdown, so that other brokers lead this broker's partitions before it stops.
  *
- * <p>Called once, by the thread that shuts the broker down. It gives up after a limited time: a broker must be able
- * to stop even if ZooKeeper or the controller cannot be reached (KAFKA-9189).
+ * <p>Called once, by the thread that shuts the broker down. It gives up after a limited time: a broker must be able to
+ * stop even if ZooKeeper or the controller cannot be reached (KAFKA-9189).
  */
 public final class ControlledShutdownRequester {
     private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdownRequester.class);
@@ -34,7 +34,10 @@ public final class ControlledShutdownRequester {
 
     private static final long CONNECTION_CHECK_MS = 200;
 
-    /** Time for clients to learn the new leaders from this broker and reach them, before a controller failover adds load. */
+    /**
+     * Time for clients to learn the new leaders from this broker and reach them, before a controller failover adds
+     * load.
+     */
     private static final long HANDOVER_MS = 300;
 
     private final int brokerId;

@@ -5,8 +5,8 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Handles the failure of a log directory: notifies the controller, so that it elects other leaders, and stops a broker without any
- * log directory left.
+ * Handles the failure of a log directory: notifies the controller, so that it elects other leaders, and stops a broker
+ * without any log directory left.
  *
  * @param replicas stops serving the lost partitions
  * @param announce notifies the controller

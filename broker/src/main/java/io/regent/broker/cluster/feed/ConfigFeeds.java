@@ -30,7 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the parts of a broker up to date with the configuration in ZooKeeper: broker settings, topics, groups, quotas and credentials.
+ * Keeps the parts of a broker up to date with the configuration in ZooKeeper: broker settings, topics, groups, quotas
+ * and credentials.
  *
  * <p>Set up by the thread that starts the broker. After {@link #start} it reacts to changes on its own.
  */
@@ -95,7 +96,10 @@ public final class ConfigFeeds {
         }
     }
 
-    /** Applies the overrides of groups. Those of the start are in force when this returns. It may be called after {@link #start}. */
+    /**
+     * Applies the overrides of groups. Those of the start are in force when this returns. It may be called after
+     * {@link #start}.
+     */
     public void groupSettings(GroupSettings settings) {
         EntityConfigCache feed = new EntityConfigCache(EntityType.GROUPS, reader, new EntityConfigCache.Listener() {
             @Override

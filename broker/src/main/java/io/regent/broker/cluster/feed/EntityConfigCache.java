@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Caches the latest configuration of each entity of one type, and passes changes to a listener.
  *
- * <p>A configuration stays in force until a newer one has been read. A znode that is missing, or older than the cached one, means
- * that ZooKeeper has lost data, not that a setting was removed. Falling back to defaults could delete records that the setting
- * keeps.
+ * <p>A configuration stays in force until a newer one has been read. A znode that is missing, or older than the cached
+ * one, means that ZooKeeper has lost data, not that a setting was removed. Falling back to defaults could delete
+ * records that the setting keeps.
  *
  * <p>Thread-safe; no call blocks. A failed read is repeated with the next {@link #retry}.
  */
@@ -70,7 +70,10 @@ final class EntityConfigCache {
         return Optional.ofNullable(known.get(name)).map(VersionedConfig::overrides);
     }
 
-    /** Handles a change notification. {@code entity} is its path as in {@code /config/changes}, and may be of another type. */
+    /**
+     * Handles a change notification. {@code entity} is its path as in {@code /config/changes}, and may be of another
+     * type.
+     */
     void changed(String entity) {
         String prefix = type.parent().substring(ConfigZnode.ROOT.length() + 1) + "/";
         if (entity.startsWith(prefix)) {
@@ -154,7 +157,9 @@ final class EntityConfigCache {
         }
     }
 
-    /** Caches this configuration unless a newer one is known. True if it is in force now, even if it has not changed. */
+    /**
+     * Caches this configuration unless a newer one is known. True if it is in force now, even if it has not changed.
+     */
     private boolean update(String name, VersionedConfig read) {
         if (!read.exists() && !isRemovedWhenEmpty()) {
             return false;

@@ -24,20 +24,24 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies topics' configuration overrides from ZooKeeper to the logs: when a log is opened, and after each change.
  *
- * <p>Thread-safe, but {@link #forNewLog} may block on ZooKeeper for a limited time, so the ZooKeeper session's thread must not call
- * it. While a topic's configuration is unknown, because ZooKeeper cannot be reached or has lost it, its logs delete nothing.
+ * <p>Thread-safe, but {@link #forNewLog} may block on ZooKeeper for a limited time, so the ZooKeeper session's thread
+ * must not call it. While a topic's configuration is unknown, because ZooKeeper cannot be reached or has lost it, its
+ * logs delete nothing.
  */
 public final class TopicConfigFeed implements EntityConfigCache.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(TopicConfigFeed.class);
     /**
-     * How long creating a log may block on a slow ZooKeeper. Afterwards the log rejects writes, which a producer without retries
-     * loses. The controller's next request may be a failover, so the wait ends as soon as the session gives up its server.
+     * How long creating a log may block on a slow ZooKeeper. Afterwards the log rejects writes, which a producer
+     * without retries loses. The controller's next request may be a failover, so the wait ends as soon as the session
+     * gives up its server.
      */
     private static final long READ_WAIT_MS = 2_000;
 
     private static final long CONNECTION_CHECK_MS = 10;
 
-    /** How long the result of a read is reused: a request of the controller lists all partitions of a topic in a row. */
+    /**
+     * How long the result of a read is reused: a request of the controller lists all partitions of a topic in a row.
+     */
     private static final long MEMO_MS = 1_000;
 
     private static final Map<String, String> DELETE_NOTHING = Map.of(
@@ -66,8 +70,8 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
     private volatile CompletableFuture<?> overdue = CompletableFuture.completedFuture(null);
 
     /**
-     * @param direct completes its futures without {@code executor}. The thread that opens a log holds a lock for which that
-     *     executor may be waiting
+     * @param direct completes its futures without {@code executor}. The thread that opens a log holds a lock for which
+     *     that executor may be waiting
      * @param executor applies changes one after the other, and completes the futures of {@code reader}
      * @param connected whether the session has a connection to ZooKeeper
      */
@@ -165,7 +169,9 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
         });
     }
 
-    /** The last known overrides, without those that delete records: they may be from a deleted topic of the same name. */
+    /**
+     * The last known overrides, without those that delete records: they may be from a deleted topic of the same name.
+     */
     private Properties untilKnown(String topic) {
         cache.readLater(topic);
         Properties properties = properties(cache.lastKnown(topic).orElse(Map.of()));

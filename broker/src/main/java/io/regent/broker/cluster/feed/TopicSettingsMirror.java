@@ -16,8 +16,8 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /**
- * Keeps the settings of all announced topics for the admin endpoint, including topics without a replica on this broker. They stay
- * known while ZooKeeper is unreachable. Thread-safe; no call blocks.
+ * Keeps the settings of all announced topics for the admin endpoint, including topics without a replica on this broker.
+ * They stay known while ZooKeeper is unreachable. Thread-safe; no call blocks.
  */
 final class TopicSettingsMirror implements EntityConfigCache.Listener, MetadataCache.Listener {
     private final MetadataCache metadata;

@@ -81,7 +81,9 @@ public record BrokerInsight(
         /** What keeps this node from serving the brokers, or could not be checked; the most serious first. */
         List<Finding> findings();
 
-        /** The brokers that do not cap {@code min.insync.replicas} at the number of replicas: those of Kafka before 3.7. */
+        /**
+         * The brokers that do not cap {@code min.insync.replicas} at the number of replicas: those of Kafka before 3.7.
+         */
         Set<Integer> withUncappedMinIsr();
 
         /** The default {@code min.insync.replicas} of each broker. Only the active controller knows these values. */
@@ -93,7 +95,8 @@ public record BrokerInsight(
      *
      * @param bytesDone the bytes that the added replicas have copied
      * @param bytesToDo the bytes that they still have to copy
-     * @param unmeasured the leader or added replicas that did not report their size; their last known size counts, or else 0
+     * @param unmeasured the leader or added replicas that did not report their size; their last known size counts, or
+     *     else 0
      */
     public record Reassignment(
             String topic,

@@ -11,7 +11,10 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
-/** The gauges of the plan, the marks and healing. All nodes show the same values, and NaN until they are known. Thread-safe. */
+/**
+ * The gauges of the plan, the marks and healing. All nodes show the same values, and NaN until they are known.
+ * Thread-safe.
+ */
 public final class OperationsMetrics implements AutoCloseable {
     private final KafkaMetricsGroup group = new KafkaMetricsGroup("kafka.controller", "Operations");
     private final List<String> names = new CopyOnWriteArrayList<>();

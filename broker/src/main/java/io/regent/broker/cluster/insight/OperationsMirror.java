@@ -48,7 +48,10 @@ public final class OperationsMirror {
         return last;
     }
 
-    /** Reads the state again. If ZooKeeper does not respond within a moment, the future has the state that was read last. */
+    /**
+     * Reads the state again. If ZooKeeper does not respond within a moment, the future has the state that was read
+     * last.
+     */
     public synchronized CompletableFuture<Optional<OperationsState>> read() {
         refresh();
         return reading.copy()

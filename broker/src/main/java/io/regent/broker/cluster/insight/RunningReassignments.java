@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out which partitions are being reassigned, and the progress of their new replicas: from the controller, and from the
- * brokers that have the replicas.
+ * Finds out which partitions are being reassigned, and the progress of their new replicas: from the controller, and
+ * from the brokers that have the replicas.
  *
  * <p>Any thread may call {@link #read}. It requests sizes from one broker after the other, on a thread of its own.
  */

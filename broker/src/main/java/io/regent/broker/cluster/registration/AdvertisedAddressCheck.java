@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs once if this node cannot reach itself at the address that it advertises to the other nodes. Addresses for clients are not
- * checked: behind a container's published port they are reachable only from outside.
+ * Logs once if this node cannot reach itself at the address that it advertises to the other nodes. Addresses for
+ * clients are not checked: behind a container's published port they are reachable only from outside.
  *
  * <p>Runs once after the start, on a thread of its own. Any thread may close it.
  */

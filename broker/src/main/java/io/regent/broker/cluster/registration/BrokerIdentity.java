@@ -19,7 +19,10 @@ import java.util.function.ToIntFunction;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.server.config.ServerConfigs;
 
-/** Determines the id and the endpoints that a broker registers. Called once, by the thread that starts the broker; may block on ZooKeeper. */
+/**
+ * Determines the id and the endpoints that a broker registers. Called once, by the thread that starts the broker; may
+ * block on ZooKeeper.
+ */
 public final class BrokerIdentity {
     private BrokerIdentity() {}
 

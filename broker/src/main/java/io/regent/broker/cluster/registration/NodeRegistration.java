@@ -25,16 +25,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers this node in ZooKeeper. A broker registers as Kafka's brokers do. A controller-only node registers elsewhere, so that no
- * replicas are assigned to it. A preferred controller has another registration that marks it as such.
+ * Registers this node in ZooKeeper. A broker registers as Kafka's brokers do. A controller-only node registers
+ * elsewhere, so that no replicas are assigned to it. A preferred controller has another registration that marks it as
+ * such.
  *
- * <p>{@link #epoch}, {@link #standingChanged} and {@link #allowsWrites} are thread-safe; the thread that starts the node registers it once.
+ * <p>{@link #epoch}, {@link #standingChanged} and {@link #allowsWrites} are thread-safe; the thread that starts the
+ * node registers it once.
  */
 public final class NodeRegistration implements AutoCloseable {
     /** How long to wait for ZooKeeper to remove the registration. Otherwise it is removed when the session ends. */
     private static final long REMOVAL_WAIT_MS = 2_000;
 
-    /** The time for peers to learn that the node has left, so that they do not declare it dead when its listeners close. */
+    /**
+     * The time for peers to learn that the node has left, so that they do not declare it dead when its listeners close.
+     */
     private static final long PEER_NOTICE_MS = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRegistration.class);
@@ -125,7 +129,9 @@ public final class NodeRegistration implements AutoCloseable {
         return fence.allowsWrites(confirmation, isr);
     }
 
-    /** Removes the registration. The node does not register again, even if the controller removes the registration too. */
+    /**
+     * Removes the registration. The node does not register again, even if the controller removes the registration too.
+     */
     @Override
     public void close() throws InterruptedException {
         try {
@@ -138,7 +144,9 @@ public final class NodeRegistration implements AutoCloseable {
         }
     }
 
-    /** Waits until peers have learned that the node has left. Does not wait if ZooKeeper has not confirmed the removal. */
+    /**
+     * Waits until peers have learned that the node has left. Does not wait if ZooKeeper has not confirmed the removal.
+     */
     public void waitForPeers() throws InterruptedException {
         if (removed) {
             TimeUnit.MILLISECONDS.sleep(PEER_NOTICE_MS);

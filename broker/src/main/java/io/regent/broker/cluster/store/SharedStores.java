@@ -24,7 +24,8 @@ public final class SharedStores {
     private SharedStores() {}
 
     /**
-     * The store of the built-in authorizer, in the ensemble that {@code authorizer.zookeeper.*} names, or else in the cluster's.
+     * The store of the built-in authorizer, in the ensemble that {@code authorizer.zookeeper.*} names, or else in the
+     * cluster's.
      *
      * @throws StartupException if ZooKeeper cannot be reached
      */

@@ -1,2 +1,4 @@
-/** What request handlers store in ZooKeeper: configurations, ACLs, delegation tokens and the offsets of old consumers. */
+/**
+ * What request handlers store in ZooKeeper: configurations, ACLs, delegation tokens and the offsets of old consumers.
+ */
 package io.regent.broker.cluster.store;

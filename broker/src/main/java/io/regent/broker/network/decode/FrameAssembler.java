@@ -14,9 +14,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Splits the byte stream of one connection into frames: a size of four bytes, then as many bytes.
  *
- * <p>Confined to the connection's event loop. A Produce stays in pooled direct memory, from which its records go to the log's file without
- * another copy. Other frames are copied to the heap, since their handlers keep parts of them. An incomplete frame takes at most
- * {@value #RESERVED_PER_RECEIVED} times the bytes that have arrived, so a client cannot make the broker allocate memory by announcing a large size.
+ * <p>Confined to the connection's event loop. A Produce stays in pooled direct memory, from which its records go to the
+ * log's file without another copy. Other frames are copied to the heap, since their handlers keep parts of them. An
+ * incomplete frame takes at most {@value #RESERVED_PER_RECEIVED} times the bytes that have arrived, so a client cannot
+ * make the broker allocate memory by announcing a large size.
  */
 public final class FrameAssembler {
     private static final int SIZE_BYTES = Integer.BYTES;
@@ -140,8 +141,8 @@ public final class FrameAssembler {
     }
 
     /**
-     * An empty buffer over the missing part of the frame, to read the socket into and pass to {@link #next}; the caller must release it.
-     * Null unless the frame's memory is reserved.
+     * An empty buffer over the missing part of the frame, to read the socket into and pass to {@link #next}; the caller
+     * must release it. Null unless the frame's memory is reserved.
      */
     public ByteBuf rest() {
         // Not a pooled slice, whose object could come back as another buffer.

@@ -14,14 +14,19 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.SaslAuthenticateRequest;
 
 /**
- * Admits the frames of one SASL login to Kafka's authenticator, which would parse any request and allocate by the counts that it declares.
- * Their order is the authenticator's concern. One thread at a time.
+ * Admits the frames of one SASL login to Kafka's authenticator, which would parse any request and allocate by the
+ * counts that it declares. Their order is the authenticator's concern. One thread at a time.
  */
 public final class LoginFrames {
-    /** Kerberos, the longest, takes five. The authenticator would respond to unsupported versions of ApiVersions without end. */
+    /**
+     * Kerberos, the longest, takes five. The authenticator would respond to unsupported versions of ApiVersions without
+     * end.
+     */
     public static final int MAX_FRAMES = 32;
 
-    /** The first byte of a GSSAPI token, with which clients from before SaslHandshake begin. No api key begins with it. */
+    /**
+     * The first byte of a GSSAPI token, with which clients from before SaslHandshake begin. No api key begins with it.
+     */
     private static final byte GSSAPI_TOKEN = 0x60;
 
     /** How much of a first token is searched for the user, and how much of a client id is kept. */

@@ -6,14 +6,18 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * Limits for the lists that Kafka's parser keeps in a hash table by name. The table searches linearly for a free slot, so that names
- * which are equal, or whose hashes are close, cost far more time than their bytes deserve. Pure functions.
+ * Limits for the lists that Kafka's parser keeps in a hash table by name. The table searches linearly for a free slot,
+ * so that names which are equal, or whose hashes are close, cost far more time than their bytes deserve. Pure
+ * functions.
  */
 final class NamedLists {
     /** Old clients repeat a topic for each of its partitions. */
     static final int MAX_REPEATS = 200;
 
-    /** On average. Names that differ by a number mostly take ten steps, but thousands if the table's size is near a multiple of 31 * 31. */
+    /**
+     * On average. Names that differ by a number mostly take ten steps, but thousands if the table's size is near a
+     * multiple of 31 * 31.
+     */
     static final int MAX_STEPS_PER_NAME = 5_000;
 
     private static final Map<ApiKeys, Map<String, Integer>> LISTS = Map.ofEntries(
@@ -33,7 +37,10 @@ final class NamedLists {
 
     private NamedLists() {}
 
-    /** The named lists of a request by their fields' names, each with how many leading fields of an element make up its name. */
+    /**
+     * The named lists of a request by their fields' names, each with how many leading fields of an element make up its
+     * name.
+     */
     static Map<String, Integer> of(ApiKeys key) {
         return LISTS.getOrDefault(key, Map.of());
     }

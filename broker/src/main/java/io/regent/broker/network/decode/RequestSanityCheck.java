@@ -196,7 +196,10 @@ public final class RequestSanityCheck {
         return key.messageType.requestSchemas()[header.apiVersion()];
     }
 
-    /** Reads a structure, and returns the hash of its first {@code keyFields} fields, as the parser's classes compute it. */
+    /**
+     * Reads a structure, and returns the hash of its first {@code keyFields} fields, as the parser's classes compute
+     * it.
+     */
     private int structure(Schema schema, int keyFields) {
         int hash = 0;
         int index = 0;

@@ -32,9 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a listener the engines of BoringSSL. They encrypt direct buffers several times as fast as the JDK's, and from the start, while the JDK's wait for the compiler.
+ * Gives a listener the engines of BoringSSL. They encrypt direct buffers several times as fast as the JDK's, and from
+ * the start, while the JDK's wait for the compiler.
  *
- * <p>It declines whatever BoringSSL would not do as it is configured; the listener then uses the engines of Kafka's factory.
+ * <p>It declines whatever BoringSSL would not do as it is configured; the listener then uses the engines of Kafka's
+ * factory.
  */
 record BoringSsl(ListenerName listener) implements TlsContext.Substitute {
     private static final Logger LOG = LoggerFactory.getLogger(BoringSsl.class);

@@ -12,8 +12,9 @@ import javax.crypto.Cipher;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Uses a listener's private key for BoringSSL. Netty runs this as a task of the handshake, on the login threads; BoringSSL itself would sign
- * on the network thread, where a flood of handshakes would delay the established connections. Any thread.
+ * Uses a listener's private key for BoringSSL. Netty runs this as a task of the handshake, on the login threads;
+ * BoringSSL itself would sign on the network thread, where a flood of handshakes would delay the established
+ * connections. Any thread.
  */
 record HandshakeSigner(PrivateKey key) implements OpenSslPrivateKeyMethod {
 

@@ -6,8 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /**
- * Recognizes a broker's login before its credentials are checked. The result only chooses the threads that check them, and grants no
- * right. Any thread.
+ * Recognizes a broker's login before its credentials are checked. The result only chooses the threads that check them,
+ * and grants no right. Any thread.
  */
 final class LikelyBrokers {
     /** This exceeds the nodes of any cluster. Beyond it, the claim that was confirmed longest ago is forgotten. */

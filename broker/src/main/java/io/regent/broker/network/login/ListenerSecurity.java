@@ -91,7 +91,10 @@ public final class ListenerSecurity implements AutoCloseable {
         }
     }
 
-    /** Adds what the protocol needs to the pipeline of a new connection. On PLAINTEXT without plug-ins that is nothing, and the owner is notified at once. */
+    /**
+     * Adds what the protocol needs to the pipeline of a new connection. On PLAINTEXT without plug-ins that is nothing,
+     * and the owner is notified at once.
+     */
     public Login begin(SocketChannel channel, String connectionId, Login.Owner owner) {
         String peer = channel.remoteAddress().getAddress().getHostAddress();
         if (settings.protocol() == SecurityProtocol.PLAINTEXT && !principals.isPlugin() && !owner.hasAuthorizer()) {

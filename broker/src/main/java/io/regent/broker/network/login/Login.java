@@ -33,7 +33,10 @@ public interface Login {
 
     /** The connection that logs in. */
     interface Owner {
-        /** Called after each login and re-authentication, on a thread that may block. An exception closes the connection. */
+        /**
+         * Called after each login and re-authentication, on a thread that may block. An exception closes the
+         * connection.
+         */
         void loggedIn(KafkaPrincipal principal, ClientInformation client);
 
         /** Whether {@link #loggedIn} calls an authorizer, which may block. */
@@ -60,6 +63,8 @@ public interface Login {
      */
     boolean intercepts(ByteBuffer frame);
 
-    /** Called for each request that counts as a broker's. That broker's later logins do not wait for those of clients. */
+    /**
+     * Called for each request that counts as a broker's. That broker's later logins do not wait for those of clients.
+     */
     default void brokerRecognized() {}
 }

@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.network.ListenerName;
 
 /**
- * Runs the steps of one listener's logins. Each lane has its own queue and threads, so that a plug-in that is slow for clients delays no
- * broker. A connection has at most one step at a time, which bounds the queues. Threads exist only while they are used. Any thread.
+ * Runs the steps of one listener's logins. Each lane has its own queue and threads, so that a plug-in that is slow for
+ * clients delays no broker. A connection has at most one step at a time, which bounds the queues. Threads exist only
+ * while they are used. Any thread.
  */
 final class LoginThreads implements AutoCloseable {
     /** More than handshakes can keep busy, since callback handlers may wait for a directory server. */
@@ -20,7 +21,9 @@ final class LoginThreads implements AutoCloseable {
     private static final int THREAD_IDLE_SECONDS = 30;
 
     enum Lane {
-        /** The steps before a peer has said who it is. They call no callback handler, principal builder or authorizer. */
+        /**
+         * The steps before a peer has said who it is. They call no callback handler, principal builder or authorizer.
+         */
         HANDSHAKES,
         CLIENTS,
         /** New connections that appear to be a broker's; see {@link LikelyBrokers}. */

@@ -7,8 +7,9 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Bounds the memory of a listener's connections that have not logged in. At the limit it evicts those that have sent much, then the
- * oldest: a login takes a moment and a few kilobytes, so refusing the newest would let idle connections keep everybody out. Any thread.
+ * Bounds the memory of a listener's connections that have not logged in. At the limit it evicts those that have sent
+ * much, then the oldest: a login takes a moment and a few kilobytes, so refusing the newest would let idle connections
+ * keep everybody out. Any thread.
  */
 final class PendingLogins {
     /** The channel, its TLS engine and its authenticator, before any byte has arrived. */

@@ -257,7 +257,10 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
         }
     }
 
-    /** The TLS handler asks for more whenever a read has yielded nothing, which would spin while the connection must not read. */
+    /**
+     * The TLS handler asks for more whenever a read has yielded nothing, which would spin while the connection must not
+     * read.
+     */
     @Override
     public void read(ChannelHandlerContext ctx) {
         if (channel.config().isAutoRead()) {

@@ -8,16 +8,16 @@ import java.util.concurrent.atomic.AtomicLong;
  * Limits the heap that complete requests of all connections take until they are handled, so that producers cannot fill
  * the heap while a disk stalls.
  *
- * <p>Any thread may call it; it never blocks. While the limit is reached, connections wait in the order of their arrival.
- * Incomplete requests do not count here but in {@link SlowTransfers}: so all of this memory is released without a further
- * read, and waiting for it cannot deadlock.
+ * <p>Any thread may call it; it never blocks. While the limit is reached, connections wait in the order of their
+ * arrival. Incomplete requests do not count here but in {@link SlowTransfers}: so all of this memory is released
+ * without a further read, and waiting for it cannot deadlock.
  */
 public final class RequestMemory {
     /** A connection that waits for memory. */
     public interface Waiter {
         /**
-         * Called once for each {@link #await}, from any thread; it must not block. The waiter must call {@link #endTurn}
-         * later, unless it returns false.
+         * Called once for each {@link #await}, from any thread; it must not block. The waiter must call
+         * {@link #endTurn} later, unless it returns false.
          */
         boolean beginTurn();
     }

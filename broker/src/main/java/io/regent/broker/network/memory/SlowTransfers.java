@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Limits the memory that all connections together hold for requests that have arrived in part, and for responses that their peers
- * have not read. Slow or hostile clients could otherwise fill the heap.
+ * Limits the memory that all connections together hold for requests that have arrived in part, and for responses that
+ * their peers have not read. Slow or hostile clients could otherwise fill the heap.
  *
  * <p>Any event loop may call it. Over the limit, connections are dropped, those of brokers last.
  */
@@ -36,7 +36,10 @@ public final class SlowTransfers {
     /** These are about to free their memory; nobody else is dropped for it. */
     private final Set<Holder> leaving = new HashSet<>();
 
-    /** The one transfer that is larger than the limit and not counted, such as the configs of all topics; null if there is none. */
+    /**
+     * The one transfer that is larger than the limit and not counted, such as the configs of all topics; null if there
+     * is none.
+     */
     private Holder oversized;
 
     private volatile long totalBytes;
@@ -45,7 +48,10 @@ public final class SlowTransfers {
         this.limitBytes = limitBytes;
     }
 
-    /** Above a third of the limit, large requests are read in turns: read concurrently, even healthy ones would exceed it. */
+    /**
+     * Above a third of the limit, large requests are read in turns: read concurrently, even healthy ones would exceed
+     * it.
+     */
     public boolean isCrowded() {
         return totalBytes > limitBytes / 3;
     }
@@ -83,8 +89,9 @@ public final class SlowTransfers {
     }
 
     /**
-     * The newest connection among the oldest transfers that fill half of the limit. A healthy client's transfer is young, however large
-     * it is. Where all are equally slow, the older connections finish theirs, rather than those that were dropped and have reconnected.
+     * The newest connection among the oldest transfers that fill half of the limit. A healthy client's transfer is
+     * young, however large it is. Where all are equally slow, the older connections finish theirs, rather than those
+     * that were dropped and have reconnected.
      */
     private Holder nextToDrop() {
         List<Holder> oldest = new ArrayList<>();

@@ -6,9 +6,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Decides which thread owns a {@link ServingLoop}: its own thread, its stand-in, or for the moment neither.
  *
- * <p>The state is the number of the job that runs, its negative after the job, or {@link #HANDED_OVER}. The thread that changes it from a
- * job's number decides: if the job ends first, the loop's thread continues at once; otherwise it waits until the stand-in has served the
- * loop and given it back. Numbers are not used twice, so a late attempt to hand over an earlier job has no effect.
+ * <p>The state is the number of the job that runs, its negative after the job, or {@link #HANDED_OVER}. The thread that
+ * changes it from a job's number decides: if the job ends first, the loop's thread continues at once; otherwise it
+ * waits until the stand-in has served the loop and given it back. Numbers are not used twice, so a late attempt to hand
+ * over an earlier job has no effect.
  */
 final class LoopOwnership {
     static final long HANDED_OVER = Long.MIN_VALUE;

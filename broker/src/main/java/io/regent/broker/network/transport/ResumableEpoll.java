@@ -12,9 +12,9 @@ import io.netty.channel.epoll.EpollIoOps;
 /**
  * Netty's epoll handler, with a workaround for connections that pause after their peer has closed.
  *
- * <p>Such a connection waits for no event. Netty 4.2.18 then removes its socket from epoll, and fails with ENOENT when the
- * connection wants to read or write again. Here the socket stays in epoll instead. It is edge-triggered meanwhile, since
- * epoll would otherwise report a reset in every round.
+ * <p>Such a connection waits for no event. Netty 4.2.18 then removes its socket from epoll, and fails with ENOENT when
+ * the connection wants to read or write again. Here the socket stays in epoll instead. It is edge-triggered meanwhile,
+ * since epoll would otherwise report a reset in every round.
  */
 record ResumableEpoll(IoHandler epoll) implements IoHandler {
     static IoHandlerFactory newFactory() {

@@ -52,7 +52,10 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
     /** How often the stand-in checks for a blocked job. Each check costs a wake-up while jobs run. */
     static final long WATCH_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** A job that has waited this long shows that one thread is not enough. It also bounds the time between two reads of the sockets. */
+    /**
+     * A job that has waited this long shows that one thread is not enough. It also bounds the time between two reads of
+     * the sockets.
+     */
     static final long MAX_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A long turn flushes at this interval, so that clients can work while it lasts. */
@@ -129,7 +132,10 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
         return List.of(thread, standIn);
     }
 
-    /** How long a thread from {@link Threads} has spent on tasks, jobs and flushes, including their waits. Any thread may call it. */
+    /**
+     * How long a thread from {@link Threads} has spent on tasks, jobs and flushes, including their waits. Any thread
+     * may call it.
+     */
     public static long workNs(Thread thread) {
         return ((LoopThread) thread).work.totalNs(System.nanoTime());
     }

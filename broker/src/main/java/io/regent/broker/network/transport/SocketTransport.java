@@ -8,9 +8,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.function.Supplier;
 
-/**
- * Netty's transport: native epoll where there is one, else the JDK's NIO. Immutable.
- */
+/** Netty's transport: native epoll where there is one, else the JDK's NIO. Immutable. */
 public record SocketTransport(
         String name, Supplier<IoHandlerFactory> ioHandlers, Supplier<ServerChannel> serverChannel) {
     public static final SocketTransport NIO =

@@ -31,8 +31,8 @@ import org.slf4j.event.Level;
 
 /**
  * Carries out LeaderAndIsr and StopReplica for the replicas on this broker. Called once a request's epochs have been
- * admitted. Requests and failures of log directories are handled one at a time. It returns an error for each
- * partition, and never throws for one of them.
+ * admitted. Requests and failures of log directories are handled one at a time. It returns an error for each partition,
+ * and never throws for one of them.
  */
 final class ControlRequestProcessor {
     /** Leader epochs in StopReplica that stand for "it is being deleted" and "the request's version has none". */

@@ -15,22 +15,25 @@ import org.slf4j.LoggerFactory;
  * Admits requests of the active controller, in order, and refuses those with a stale or a forged controller epoch.
  *
  * <p>The <i>bound</i> is the highest epoch that this broker has seen in {@code /controller_epoch}. An epoch above it is
- * <i>unconfirmed</i>: it is a new controller's, or it is forged. The invariant is that an unconfirmed epoch never causes a request
- * to be refused as stale. Otherwise anyone who reaches the port could make this broker refuse the real controller from then on.
+ * <i>unconfirmed</i>: it is a new controller's, or it is forged. The invariant is that an unconfirmed epoch never
+ * causes a request to be refused as stale. Otherwise anyone who reaches the port could make this broker refuse the real
+ * controller from then on.
  *
  * <ul>
- *   <li>A request runs at once if its epoch is not below the latest admitted one, and at most {@link #MAX_UNCONFIRMED} above the
- *       bound. So a failover does not need this broker's ZooKeeper session. A forger gains nothing by that, since a request with
- *       the current epoch would run too.
+ *   <li>A request runs at once if its epoch is not below the latest admitted one, and at most {@link #MAX_UNCONFIRMED}
+ *       above the bound. So a failover does not need this broker's ZooKeeper session. A forger gains nothing by that,
+ *       since a request with the current epoch would run too.
  *   <li>A request is refused at once if its epoch is below both the latest admitted one and the bound.
- *   <li>Any other request waits for a read of ZooKeeper, which shows whether its own epoch or the latest admitted one is forged.
+ *   <li>Any other request waits for a read of ZooKeeper, which shows whether its own epoch or the latest admitted one
+ *       is forged.
  * </ul>
  *
- * <p>While ZooKeeper does not respond, the read is repeated: a controller resends a request only when its connection breaks, so a
- * refusal would lose it. After {@link #CONFIRMATION_TIMEOUT_MS} the request is refused. By then this broker's own session has
- * expired, and the controller sends everything again once the broker has registered again.
+ * <p>While ZooKeeper does not respond, the read is repeated: a controller resends a request only when its connection
+ * breaks, so a refusal would lose it. After {@link #CONFIRMATION_TIMEOUT_MS} the request is refused. By then this
+ * broker's own session has expired, and the controller sends everything again once the broker has registered again.
  *
- * <p>Any thread may call it. Requests run one at a time: on the caller's thread, or on the executor if they had to wait.
+ * <p>Any thread may call it. Requests run one at a time: on the caller's thread, or on the executor if they had to
+ * wait.
  */
 public final class ControllerEpochGuard {
     /**
@@ -67,8 +70,8 @@ public final class ControllerEpochGuard {
     private long readsBeforeLatest;
 
     /**
-     * Whether the last read lacks the latest epoch, but began too early to disprove it. No unconfirmed epoch is admitted during the
-     * next read, or a stream of forged requests could keep the real controller waiting.
+     * Whether the last read lacks the latest epoch, but began too early to disprove it. No unconfirmed epoch is
+     * admitted during the next read, or a stream of forged requests could keep the real controller waiting.
      */
     private boolean doubted;
 

@@ -8,10 +8,11 @@ import java.util.function.Consumer;
 
 /**
  * Removes followers from this broker's ISRs that a network cut separates from it, without the wait of
- * replica.lag.time.max.ms. Missing fetches alone would not do as evidence, since a follower with a slow disk pauses too.
+ * replica.lag.time.max.ms. Missing fetches alone would not do as evidence, since a follower with a slow disk pauses
+ * too.
  *
- * <p>While the heartbeats show a cut, this class watches the fetches in rounds. At the end of a round, a follower behind
- * the cut leaves if it has not fetched in that round, and enough other members have. One periodic task calls it.
+ * <p>While the heartbeats show a cut, this class watches the fetches in rounds. At the end of a round, a follower
+ * behind the cut leaves if it has not fetched in that round, and enough other members have. One periodic task calls it.
  */
 final class CutOffFollowers {
     static final long CHECK_MS = 250;

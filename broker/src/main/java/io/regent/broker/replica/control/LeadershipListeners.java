@@ -8,7 +8,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notifies listeners of changes of leadership. Any thread may add one. When one fails, the others are still notified. */
+/**
+ * Notifies listeners of changes of leadership. Any thread may add one. When one fails, the others are still notified.
+ */
 public final class LeadershipListeners {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipListeners.class);
 

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves replicas between the log directories of this broker (KIP-113): copies each partition's log, a chunk at a time and
- * all partitions in turn, on num.replica.alter.log.dirs.threads threads, until the copy has caught up and takes its place.
+ * Moves replicas between the log directories of this broker (KIP-113): copies each partition's log, a chunk at a time
+ * and all partitions in turn, on num.replica.alter.log.dirs.threads threads, until the copy has caught up and takes its
+ * place.
  *
  * <p>Any thread may call it; nothing waits for a copy. It never holds up a partition's appends for more than one chunk.
  */
@@ -59,8 +60,8 @@ public final class LogDirMover implements AutoCloseable {
     }
 
     /**
-     * Moves a partition's log to another directory of this broker, in the background. A log that is not here yet will be
-     * created there.
+     * Moves a partition's log to another directory of this broker, in the background. A log that is not here yet will
+     * be created there.
      *
      * @param logDir an absolute path, as in log.dirs
      * @return the error of the partition

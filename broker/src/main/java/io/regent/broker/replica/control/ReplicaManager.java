@@ -59,8 +59,8 @@ import org.slf4j.LoggerFactory;
  * All replicas on this broker: handles the controller's requests, and owns the parts that serve clients and follow
  * other brokers.
  *
- * <p>Any thread may call it. Nothing here blocks on another broker: what has to wait completes a future, on a timer's or
- * another request's thread. {@link #startup} once, after the logs are loaded; {@link #close} before the logs are.
+ * <p>Any thread may call it. Nothing here blocks on another broker: what has to wait completes a future, on a timer's
+ * or another request's thread. {@link #startup} once, after the logs are loaded; {@link #close} before the logs are.
  */
 public final class ReplicaManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaManager.class);
@@ -144,7 +144,9 @@ public final class ReplicaManager implements AutoCloseable {
         this.recordDeletion = new RecordDeletion(partitions, context.operations());
     }
 
-    /** Reads the high watermarks of the last run, and starts the periodic checks for followers that lag or are cut off. */
+    /**
+     * Reads the high watermarks of the last run, and starts the periodic checks for followers that lag or are cut off.
+     */
     public void startup() {
         watermarks.load();
         if (context.settings().outgoing().isSecured()) {

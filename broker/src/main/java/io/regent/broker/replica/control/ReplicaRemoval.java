@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes replicas that do not belong to this broker any more. Called by {@link ControlRequestProcessor}, one at a time, which
- * decides which they are.
+ * Removes replicas that do not belong to this broker any more. Called by {@link ControlRequestProcessor}, one at a
+ * time, which decides which they are.
  */
 record ReplicaRemoval(
         PartitionContext context,

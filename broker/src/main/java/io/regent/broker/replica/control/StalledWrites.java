@@ -5,7 +5,10 @@ import io.regent.broker.replica.Partition;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Finds the partitions whose lock is held by a write to a stalled disk, for one request of the controller. One thread owns it. */
+/**
+ * Finds the partitions whose lock is held by a write to a stalled disk, for one request of the controller. One thread
+ * owns it.
+ */
 final class StalledWrites {
     /** A write to the page cache ends far sooner. A request waits in vain at most once for each log directory. */
     private static final long WRITE_TIMEOUT_MS = 50;

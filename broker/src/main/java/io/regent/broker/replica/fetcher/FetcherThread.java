@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
  *   <li><b>Brief fetch</b>, within {@link #UNSETTLED_MS} of the last assignment. The leader may hold the fetch only for
  *       a short time, and further assignments wait for the response.
  *   <li><b>Long fetch</b>, otherwise. The leader may hold the fetch for the configured wait, but not beyond the next
- *       retry of a paused partition. A new assignment waits for the response, which a Regent leader sends early when
- *       it expects this follower to fetch more partitions. Only a fetch that is {@link #OVERDUE_MS} late is abandoned
- *       for an assignment, since its connection may not have survived a network outage.
+ *       retry of a paused partition. A new assignment waits for the response, which a Regent leader sends early when it
+ *       expects this follower to fetch more partitions. Only a fetch that is {@link #OVERDUE_MS} late is abandoned for
+ *       an assignment, since its connection may not have survived a network outage.
  *   <li><b>Backing off</b>, after the whole iteration has failed. All partitions are notified that their leader is not
  *       responding. The pause grows exponentially with consecutive failures, and a queued change ends it early.
  *   <li><b>Closed</b>, from any state after {@link #initiateClose}. Any fetch is abandoned, and the thread closes its
@@ -65,10 +65,16 @@ import org.slf4j.LoggerFactory;
 public final class FetcherThread implements PartitionFetcher, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(FetcherThread.class);
 
-    /** The first pause of a partition: a new leader often learns of its role a few milliseconds later than its followers. */
+    /**
+     * The first pause of a partition: a new leader often learns of its role a few milliseconds later than its
+     * followers.
+     */
     private static final long INITIAL_BACKOFF_MS = 2;
 
-    /** The first pause after a whole fetch has failed. The leader is probably dead, and its successor needs the processor. */
+    /**
+     * The first pause after a whole fetch has failed. The leader is probably dead, and its successor needs the
+     * processor.
+     */
     private static final long INITIAL_RECONNECT_MS = 10;
 
     /**
@@ -157,7 +163,10 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
         };
     }
 
-    /** Spare senders for the fetchers, not started: one for each thread and broker, and one more for a second change soon after. */
+    /**
+     * Spare senders for the fetchers, not started: one for each thread and broker, and one more for a second change
+     * soon after.
+     */
     public static SpareSenders spares(PartitionContext context, PartitionRegistry partitions) {
         return new SpareSenders(
                 context.settings().fetchers().fetchersPerBroker() + 1,

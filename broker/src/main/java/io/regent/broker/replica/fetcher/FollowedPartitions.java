@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The partitions of one fetcher. Each is in the fetch session, or paused (after an error, or before it has begun), or throttled. The
- * work for a fetch depends on how many of them change, not on how many there are.
+ * The partitions of one fetcher. Each is in the fetch session, or paused (after an error, or before it has begun), or
+ * throttled. The work for a fetch depends on how many of them change, not on how many there are.
  *
  * <p>The fetcher's thread owns it; any thread may call {@link #maxLag}.
  */

@@ -15,8 +15,8 @@ import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 
 /**
  * Appends to and truncates one partition's log as a follower, in one leader epoch. Any thread may use it. Each of its
- * methods throws {@link FencedLeaderEpochException} when the replica has left that epoch or a later assignment has taken it
- * over, and has done nothing then.
+ * methods throws {@link FencedLeaderEpochException} when the replica has left that epoch or a later assignment has
+ * taken it over, and has done nothing then.
  *
  * @param assignment see {@link io.regent.broker.replica.FetcherFence}
  */
@@ -65,7 +65,10 @@ public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch,
         return partition.topicPartition();
     }
 
-    /** Runs work during which the replica keeps its role and its directory, and no other fetcher writes. Calls may be nested. */
+    /**
+     * Runs work during which the replica keeps its role and its directory, and no other fetcher writes. Calls may be
+     * nested.
+     */
     <T> T whileFollowing(Function<PartitionLog, T> work) {
         return partition.fetcherFence().step(assignment, () -> inLeaderEpoch(work));
     }

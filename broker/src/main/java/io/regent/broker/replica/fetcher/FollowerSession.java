@@ -39,7 +39,10 @@ final class FollowerSession {
     /** The part of a response for one partition. */
     record Fetched(TopicPartition partition, PartitionData data) {}
 
-    /** A partition as requests and responses identify it: by its topic's id and an empty name, or by the name and the zero id. */
+    /**
+     * A partition as requests and responses identify it: by its topic's id and an empty name, or by the name and the
+     * zero id.
+     */
     private record WireName(Uuid topicId, String topic, int partition) {}
 
     private static final class Entry {
@@ -206,7 +209,8 @@ final class FollowerSession {
      * Takes the response to the last request.
      *
      * @return its partitions; none if the leader has lost the session, which the next request opens again
-     * @throws IOException if the leader rejected the request, or the response does not fit it; {@link #reset} must follow
+     * @throws IOException if the leader rejected the request, or the response does not fit it; {@link #reset} must
+     *     follow
      */
     List<Fetched> accept(FetchResponseData response) throws IOException {
         if (response.errorCode() != Errors.NONE.code()) {
@@ -242,7 +246,9 @@ final class FollowerSession {
         return List.of();
     }
 
-    /** Makes the next request a full one, which replaces the session: it is not known what the leader has seen or sent. */
+    /**
+     * Makes the next request a full one, which replaces the session: it is not known what the leader has seen or sent.
+     */
     void reset() {
         epoch = FetchMetadata.INITIAL_EPOCH;
     }

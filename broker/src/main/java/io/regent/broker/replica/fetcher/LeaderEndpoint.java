@@ -23,8 +23,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /**
- * Sends a follower's requests to one leading broker, over one connection. One thread
- * owns it; any thread may {@link #wakeup} it.
+ * Sends a follower's requests to one leading broker, over one connection. One thread owns it; any thread may
+ * {@link #wakeup} it.
  */
 final class LeaderEndpoint implements AutoCloseable {
     /**
@@ -74,7 +74,8 @@ final class LeaderEndpoint implements AutoCloseable {
      * Fetches records. Without any, the leader waits for replica.fetch.wait.max.ms before it responds.
      *
      * @param waitMs how long the leader waits, if that is shorter; at least 1
-     * @return the partitions in the leader's response. Their records are valid until the next fetch, {@link #trim} or {@link #close}.
+     * @return the partitions in the leader's response. Their records are valid until the next fetch, {@link #trim} or
+     *     {@link #close}.
      * @throws IOException when there is no response, or no usable one; the session must be reset then
      */
     List<FollowerSession.Fetched> fetch(FollowerSession session, long waitMs, BlockingSender.Interruption interruption)

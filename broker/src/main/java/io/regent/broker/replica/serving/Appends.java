@@ -86,7 +86,10 @@ public final class Appends {
         return write.partition != null && write.partition.awaitsRole();
     }
 
-    /** Looks up this broker's replica. @return whether the partition is known in the cluster, with or without a replica here */
+    /**
+     * Looks up this broker's replica. @return whether the partition is known in the cluster, with or without a replica
+     * here
+     */
     public boolean locate(PartitionWrite write) {
         write.partition = partitions.find(write.id()).orElse(null);
         return write.partition != null || partitions.missingError(write.id()) != Errors.UNKNOWN_TOPIC_OR_PARTITION;
@@ -103,7 +106,8 @@ public final class Appends {
     /**
      * Appends the writes that are open. It does not use their records after it has returned.
      *
-     * @param whenDone runs once each write has its response: when acks are satisfied or the request's timeout has passed
+     * @param whenDone runs once each write has its response: when acks are satisfied or the request's timeout has
+     *     passed
      */
     public void append(AppendRequest request, Runnable whenDone) {
         boolean validAcks = request.requiredAcks() >= ACKS_ALL && request.requiredAcks() <= 1;

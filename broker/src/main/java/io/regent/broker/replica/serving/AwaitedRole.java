@@ -7,8 +7,8 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A produce request that came before the controller's LeaderAndIsr. The former leader names the new one to its clients as soon as it
- * knows it, and some are here first. If they were refused, they would pause for retry.backoff.ms.
+ * A produce request that came before the controller's LeaderAndIsr. The former leader names the new one to its clients
+ * as soon as it knows it, and some are here first. If they were refused, they would pause for retry.backoff.ms.
  */
 final class AwaitedRole extends DelayedOperation<Void> {
     /** As long as such a client would pause. */

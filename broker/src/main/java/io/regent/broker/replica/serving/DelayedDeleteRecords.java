@@ -19,8 +19,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteRecordsResponse;
 
 /**
- * A DeleteRecords request that waits until all live replicas have deleted the records, which the partition's low watermark
- * shows. Partitions that take longer than its timeout get REQUEST_TIMED_OUT.
+ * A DeleteRecords request that waits until all live replicas have deleted the records, which the partition's low
+ * watermark shows. Partitions that take longer than its timeout get REQUEST_TIMED_OUT.
  *
  * <p>After a change, only the changed partition is checked, so the cost of a request is linear in its partitions.
  */

@@ -6,14 +6,17 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The slots of a {@link FetchSet} that the next read has to look at. Any thread may mark one, under a lock that is never held for long.
- * All else is called under the set's lock.
+ * The slots of a {@link FetchSet} that the next read has to look at. Any thread may mark one, under a lock that is
+ * never held for long. All else is called under the set's lock.
  */
 final class DueSlots {
 
     private static final Comparator<FetchSlot> FAIR_ORDER = Comparator.comparingLong(slot -> slot.rank);
 
-    /** Marked since the last {@link #collect}. Guarded by this object's lock. A slot is here once at most, as in {@link #due}. */
+    /**
+     * Marked since the last {@link #collect}. Guarded by this object's lock. A slot is here once at most, as in
+     * {@link #due}.
+     */
     private final List<FetchSlot> marked = new ArrayList<>();
 
     private final List<FetchSlot> due = new ArrayList<>();
@@ -32,7 +35,10 @@ final class DueSlots {
         }
     }
 
-    /** All due slots, in the order in which they are read. Their marks are cleared, so that a change from now on marks them again. */
+    /**
+     * All due slots, in the order in which they are read. Their marks are cleared, so that a change from now on marks
+     * them again.
+     */
     List<FetchSlot> collect() {
         synchronized (this) {
             for (FetchSlot slot : marked) {

@@ -13,8 +13,8 @@ final class FetchCompletion {
      * @param position where its first read of the partition ended
      * @param end the log's end for this reader
      * @param maxBytes that it takes from the partition
-     * @return empty when the positions cannot be compared, since the log was truncated or has a new segment: only another
-     *     read shows what there is
+     * @return empty when the positions cannot be compared, since the log was truncated or has a new segment: only
+     *     another read shows what there is
      */
     static OptionalInt availableBytes(LogOffsetMetadata position, LogOffsetMetadata end, int maxBytes) {
         if (position.messageOffset < 0 || position.messageOffset == end.messageOffset) {

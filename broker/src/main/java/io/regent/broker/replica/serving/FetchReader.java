@@ -116,7 +116,9 @@ record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred,
                 empty(id).setErrorCode(error.code()).setHighWatermark(FetchResponse.INVALID_HIGH_WATERMARK), null);
     }
 
-    /** A partition that is not read at all. The protocol allows null for the records, but not all clients can read that. */
+    /**
+     * A partition that is not read at all. The protocol allows null for the records, but not all clients can read that.
+     */
     static Read refused(TopicIdPartition id, Errors error) {
         return new Read(FetchResponse.partitionResponse(id, error).setRecords(MemoryRecords.EMPTY), null);
     }

@@ -296,8 +296,8 @@ public final class FetchSet {
     }
 
     /**
-     * Reads in fair order until {@code params.maxBytes} are reached. From Fetch version 3 on, the first partition with data gives at
-     * least one whole batch.
+     * Reads in fair order until {@code params.maxBytes} are reached. From Fetch version 3 on, the first partition with
+     * data gives at least one whole batch.
      *
      * @param admission null after a wait
      */

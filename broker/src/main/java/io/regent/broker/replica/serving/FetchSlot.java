@@ -13,13 +13,17 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.storage.internals.log.FetchParams;
 
 /**
- * One partition of a {@link FetchSet}: what the client wants, what it was last sent, and the subscription to the partition's changes.
+ * One partition of a {@link FetchSet}: what the client wants, what it was last sent, and the subscription to the
+ * partition's changes.
  *
  * <p>Guarded by the set's lock. The threads that change the partition use only the volatile fields.
  */
 final class FetchSlot implements FetchWatchers.Watcher {
 
-    /** Nothing was sent yet, or an error or a divergence, whose offsets clients ignore. The next response includes the partition. */
+    /**
+     * Nothing was sent yet, or an error or a divergence, whose offsets clients ignore. The next response includes the
+     * partition.
+     */
     private static final long NOT_SENT = -1;
 
     private final DueSlots queue;

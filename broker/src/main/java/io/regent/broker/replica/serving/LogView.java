@@ -52,7 +52,9 @@ record LogView(
         return log == null || partition.log().orElse(null) != log;
     }
 
-    /** The bytes that a read would yield by now; empty if the fetch must complete, whatever its other partitions have. */
+    /**
+     * The bytes that a read would yield by now; empty if the fetch must complete, whatever its other partitions have.
+     */
     OptionalInt availableBytes(FetchParams params, FetchRequest.PartitionData wanted, ReplicationThrottles throttles) {
         try {
             if (isReplaced()) {

@@ -7,8 +7,8 @@ import org.apache.kafka.common.requests.ProduceResponse.PartitionResponse;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
- * The records of one request for one partition, and what became of them. It is used by one thread at a time: first by the request's
- * handler, at last by the thread that completes the request.
+ * The records of one request for one partition, and what became of them. It is used by one thread at a time: first by
+ * the request's handler, at last by the thread that completes the request.
  */
 public final class PartitionWrite {
     private final TopicPartition id;
@@ -31,7 +31,9 @@ public final class PartitionWrite {
         return id;
     }
 
-    /** Null once {@link Appends#append(AppendRequest, Runnable)} has returned: the request's buffer is used again then. */
+    /**
+     * Null once {@link Appends#append(AppendRequest, Runnable)} has returned: the request's buffer is used again then.
+     */
     public MemoryRecords records() {
         return records;
     }

@@ -29,7 +29,10 @@ final class AclDeletion {
     /** The indexes of the filters that match each resource, ascending. */
     private final Map<ResourcePattern, List<Integer>> matching = new HashMap<>();
 
-    /** For each filter, the ACLs that it is the first to match. They are kept over attempts: after a lost reply they are gone already. */
+    /**
+     * For each filter, the ACLs that it is the first to match. They are kept over attempts: after a lost reply they are
+     * gone already.
+     */
     private final List<Set<AclBinding>> removed;
 
     AclDeletion(List<AclBindingFilter> filters) {
@@ -65,7 +68,10 @@ final class AclDeletion {
         return left;
     }
 
-    /** A result for each filter. A filter fails as a whole if one of its resources has failed without an ACL to report that with. */
+    /**
+     * A result for each filter. A filter fails as a whole if one of its resources has failed without an ACL to report
+     * that with.
+     */
     List<AclDeleteResult> results(Map<ResourcePattern, ApiException> failures) {
         List<AclDeleteResult> results = new ArrayList<>();
         Set<ResourcePattern> reported = new HashSet<>();

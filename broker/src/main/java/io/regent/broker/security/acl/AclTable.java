@@ -160,8 +160,8 @@ final class AclTable {
     }
 
     /**
-     * Whether the operation is allowed on some resource of the type. StandardAuthorizer would scan all ACLs, and differs from
-     * AclAuthorizer where everyone is allowed by default.
+     * Whether the operation is allowed on some resource of the type. StandardAuthorizer would scan all ACLs, and
+     * differs from AclAuthorizer where everyone is allowed by default.
      */
     boolean allowsOnAny(AuthorizableRequestContext context, AclOperation operation, ResourceType type) {
         KafkaPrincipal principal = new KafkaPrincipal(

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Logs denials to Kafka's authorizer log, in Kafka's format and at a bounded rate. Thread-safe.
  *
- * <p>Each principal has a limit of its own within the total, so that one client in a loop does not hide the denials of others.
+ * <p>Each principal has a limit of its own within the total, so that one client in a loop does not hide the denials of
+ * others.
  */
 final class Audit implements AutoCloseable {
     static final String LOGGER_NAME = "kafka.authorizer.logger";

@@ -36,7 +36,10 @@ import org.apache.kafka.server.util.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates and starts the authorizer that {@code authorizer.class.name} names. Used by the thread that starts the broker. */
+/**
+ * Creates and starts the authorizer that {@code authorizer.class.name} names. Used by the thread that starts the
+ * broker.
+ */
 public final class Authorizers {
     private static final Logger LOG = LoggerFactory.getLogger(Authorizers.class);
 

@@ -39,7 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What {@code kafka.security.authorizer.AclAuthorizer} stands for: an {@link AclTable} that follows a store, and changes to that store.
+ * What {@code kafka.security.authorizer.AclAuthorizer} stands for: an {@link AclTable} that follows a store, and
+ * changes to that store.
  *
  * <p>Thread-safe. Only {@link #start} blocks.
  */
@@ -122,7 +123,10 @@ final class StoredAclAuthorizer implements Authorizer {
                 .toList();
     }
 
-    /** A filter for one resource yields it even if it has no ACLs here: a tool may have failed between its write and its notification. */
+    /**
+     * A filter for one resource yields it even if it has no ACLs here: a tool may have failed between its write and its
+     * notification.
+     */
     private Stream<ResourcePattern> resources(ResourcePatternFilter filter) {
         if (!filter.matchesAtMostOne()) {
             return table.resources().stream().filter(filter::matches);

@@ -4,7 +4,10 @@ import org.apache.kafka.common.network.ChannelMetadataRegistry;
 import org.apache.kafka.common.network.CipherInformation;
 import org.apache.kafka.common.network.ClientInformation;
 
-/** The registry that each of Kafka's channels needs. It keeps what the ApiVersions request before a login says about the client. */
+/**
+ * The registry that each of Kafka's channels needs. It keeps what the ApiVersions request before a login says about the
+ * client.
+ */
 public final class ChannelMetadata implements ChannelMetadataRegistry {
     private ClientInformation client = ClientInformation.EMPTY;
 

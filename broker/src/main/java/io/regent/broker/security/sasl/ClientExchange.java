@@ -17,8 +17,9 @@ public final class ClientExchange extends SaslExchange {
     }
 
     /**
-     * When to {@link #reauthenticate}, by {@link System#nanoTime}: at about 90% of the session's lifetime. Empty if the session does not
-     * expire. The broker closes a connection only when a request arrives after the session's end, so a later re-authentication is valid.
+     * When to {@link #reauthenticate}, by {@link System#nanoTime}: at about 90% of the session's lifetime. Empty if the
+     * session does not expire. The broker closes a connection only when a request arrives after the session's end, so a
+     * later re-authentication is valid.
      */
     public OptionalLong reauthenticationNs() {
         Long dueNs = socket.authenticator().clientSessionReauthenticationTimeNanos();

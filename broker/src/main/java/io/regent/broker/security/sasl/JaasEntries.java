@@ -16,7 +16,10 @@ import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.JaasUtils;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 
-/** Loads JAAS entries, and words their errors. The messages of JAAS parsers quote the entry, so they are neither repeated nor chained. */
+/**
+ * Loads JAAS entries, and words their errors. The messages of JAAS parsers quote the entry, so they are neither
+ * repeated nor chained.
+ */
 final class JaasEntries {
     /** The options that an error may show. */
     private static final Set<String> PUBLIC_OPTIONS = Set.of(

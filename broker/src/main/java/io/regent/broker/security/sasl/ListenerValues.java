@@ -9,7 +9,10 @@ import org.apache.kafka.common.network.ListenerName;
 public final class ListenerValues {
     private ListenerValues() {}
 
-    /** The parsed values, where those with the listener's prefix replace the general ones, and as text the keys that Kafka does not define. */
+    /**
+     * The parsed values, where those with the listener's prefix replace the general ones, and as text the keys that
+     * Kafka does not define.
+     */
     public static Map<String, Object> of(AbstractConfig config, ListenerName listener) {
         String prefix = listener.configPrefix();
         Map<String, Object> parsed = config.valuesWithPrefixOverride(prefix);

@@ -18,7 +18,10 @@ import org.apache.kafka.common.security.token.delegation.internals.DelegationTok
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 
-/** Kafka's builder of SASL channels, over {@link MemorySocket}s. It is set to SASL_PLAINTEXT, since TLS is not its part here. */
+/**
+ * Kafka's builder of SASL channels, over {@link MemorySocket}s. It is set to SASL_PLAINTEXT, since TLS is not its part
+ * here.
+ */
 abstract class MemoryChannelBuilder extends SaslChannelBuilder {
     private final Map<String, JaasContext> entries;
 

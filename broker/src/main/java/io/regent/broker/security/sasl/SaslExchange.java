@@ -29,7 +29,8 @@ public abstract sealed class SaslExchange implements AutoCloseable permits Clien
     }
 
     /**
-     * Consumes the peer's bytes, in pieces of any size, up to the end of the login. What follows that stays in the buffer.
+     * Consumes the peer's bytes, in pieces of any size, up to the end of the login. What follows that stays in the
+     * buffer.
      *
      * @return the bytes to send; may be empty
      * @throws AuthenticationException if the login is refused

@@ -40,7 +40,10 @@ import org.apache.kafka.security.CredentialProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts the SASL logins of one listener. It holds the listener's JAAS logins and callback handlers until closed. Any thread. */
+/**
+ * Accepts the SASL logins of one listener. It holds the listener's JAAS logins and callback handlers until closed. Any
+ * thread.
+ */
 public final class SaslServers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SaslServers.class);
 
@@ -115,8 +118,9 @@ public final class SaslServers implements AutoCloseable {
     }
 
     /**
-     * Mechanisms are registered for the whole JVM, so in Kafka one listener's login module serves all others. Registering those that check
-     * a password here makes them independent of the order of listeners. OAUTHBEARER is left out, since it accepts anybody by default.
+     * Mechanisms are registered for the whole JVM, so in Kafka one listener's login module serves all others.
+     * Registering those that check a password here makes them independent of the order of listeners. OAUTHBEARER is
+     * left out, since it accepts anybody by default.
      */
     private static void provideBuiltIn(String mechanism) {
         if (ScramMechanism.isScram(mechanism)) {
@@ -226,8 +230,8 @@ public final class SaslServers implements AutoCloseable {
     }
 
     /**
-     * Stands in for the listener's principal builder inside Kafka's authenticator, which finds the TLS session only in Kafka's own
-     * transport. Public, since Kafka instantiates it.
+     * Stands in for the listener's principal builder inside Kafka's authenticator, which finds the TLS session only in
+     * Kafka's own transport. Public, since Kafka instantiates it.
      */
     public static final class ContextKeeper implements KafkaPrincipalBuilder {
         @Override

@@ -12,7 +12,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /**
  * The side of the listener: {@link #receive} until {@link #isReady}. See {@link SaslServers}.
  *
- * <p>Kafka's readers allocate by the sizes and counts that a frame declares, so the caller passes whole frames that it has checked.
+ * <p>Kafka's readers allocate by the sizes and counts that a frame declares, so the caller passes whole frames that it
+ * has checked.
  */
 public final class ServerExchange extends SaslExchange {
     /** Kafka's channel refuses re-authentications that follow each other sooner. */
@@ -48,7 +49,9 @@ public final class ServerExchange extends SaslExchange {
         return channel.serverAuthenticationSessionExpired(nowNs);
     }
 
-    /** Whether a SaslHandshake request begins a re-authentication now. Otherwise it is an ordinary request, which fails. */
+    /**
+     * Whether a SaslHandshake request begins a re-authentication now. Otherwise it is an ordinary request, which fails.
+     */
     public boolean acceptsReauthentication(long nowNs) {
         return socket.authenticator().serverSessionExpirationTimeNanos() != null
                 && (reauthenticatedNs.isEmpty()

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces Kafka's validator of signed OAuth tokens, and decides as it does. Kafka's logs each refused token in full, although that token
- * may be valid elsewhere. Public, since Kafka instantiates it.
+ * Replaces Kafka's validator of signed OAuth tokens, and decides as it does. Kafka's logs each refused token in full,
+ * although that token may be valid elsewhere. Public, since Kafka instantiates it.
  */
 public final class SignedTokenValidator extends OAuthBearerValidatorCallbackHandler {
     private static final Logger LOG = LoggerFactory.getLogger(SignedTokenValidator.class);

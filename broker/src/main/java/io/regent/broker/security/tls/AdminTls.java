@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificates of the admin endpoint. It is configured like a listener, but Kafka's dynamic configuration does not know it, so
- * it renews its stores when their files change. Any thread.
+ * The certificates of the admin endpoint. It is configured like a listener, but Kafka's dynamic configuration does not
+ * know it, so it renews its stores when their files change. Any thread.
  */
 public final class AdminTls implements AutoCloseable {
     /** How often {@link #renew} is to be called. */

@@ -10,7 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The hosts for which a certificate is valid, by the rules of Java's clients. It serves warnings only, and never decides on trust. Pure. */
+/**
+ * The hosts for which a certificate is valid, by the rules of Java's clients. It serves warnings only, and never
+ * decides on trust. Pure.
+ */
 record HostNames(List<String> names, List<String> addresses) {
     /** The tags of alternative names in RFC 5280. */
     private static final int DNS_NAME = 2;

@@ -18,7 +18,10 @@ import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 
-/** Checks that each private key of a key store belongs to its certificate. Java loads a store without checking that. Any thread. */
+/**
+ * Checks that each private key of a key store belongs to its certificate. Java loads a store without checking that. Any
+ * thread.
+ */
 final class KeyPairs {
 
     /** A signature algorithm for each algorithm of keys. */

@@ -105,7 +105,8 @@ public final class TlsContext implements AutoCloseable {
     }
 
     /**
-     * Checks the stores that these values name by Kafka's rules for a renewal, unless they and their files are unchanged.
+     * Checks the stores that these values name by Kafka's rules for a renewal, unless they and their files are
+     * unchanged.
      *
      * @throws org.apache.kafka.common.config.ConfigException if they are refused
      */

@@ -20,7 +20,10 @@ import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Derives the secrets of tokens as Kafka does, and keeps the cache of SCRAM logins up to date. One thread changes it; any reads. */
+/**
+ * Derives the secrets of tokens as Kafka does, and keeps the cache of SCRAM logins up to date. One thread changes it;
+ * any reads.
+ */
 final class TokenCredentials implements SharedStore.Listener<String, Token> {
     private static final Logger LOG = LoggerFactory.getLogger(TokenCredentials.class);
     private static final String HMAC = "HmacSHA512";

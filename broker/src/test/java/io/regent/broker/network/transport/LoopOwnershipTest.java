@@ -9,12 +9,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lincheck explores the interleavings of a loop's thread and its stand-in. It also reports one in which they wait forever. */
+/**
+ * Lincheck explores the interleavings of a loop's thread and its stand-in. It also reports one in which they wait
+ * forever.
+ */
 @Tag("thorough")
 class LoopOwnershipTest {
     private static final int INTERLEAVINGS = 300;
 
-    /** Lincheck switches threads only at objects that it knows to be shared, and it does not see what a lambda captures. */
+    /**
+     * Lincheck switches threads only at objects that it knows to be shared, and it does not see what a lambda captures.
+     */
     private static volatile TwoJobs shared;
 
     @ParameterizedTest

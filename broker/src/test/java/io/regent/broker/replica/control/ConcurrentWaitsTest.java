@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Producers, followers and a consumer use one leader from threads of their own. Each of them waits for the others, and no request
- * times out, so a single wake-up that a fetch set or a commit wait misses stops them all.
+ * Producers, followers and a consumer use one leader from threads of their own. Each of them waits for the others, and
+ * no request times out, so a single wake-up that a fetch set or a commit wait misses stops them all.
  */
 @Tag("concurrent")
 class ConcurrentWaitsTest {

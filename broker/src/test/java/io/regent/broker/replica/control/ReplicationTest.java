@@ -331,7 +331,10 @@ class ReplicationTest {
         awaitSame(one, two);
     }
 
-    /** With the longer delay, as of a leader's cold disk, several assignments come before the first byte of each response. */
+    /**
+     * With the longer delay, as of a leader's cold disk, several assignments come before the first byte of each
+     * response.
+     */
     @ParameterizedTest
     @ValueSource(ints = {100, 700})
     @Tag("thorough")

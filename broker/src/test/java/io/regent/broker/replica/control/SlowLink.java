@@ -9,7 +9,10 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Node;
 
-/** Forwards requests to a local broker, and its responses at 1 MB/s after a delay. A connection ends when either side closes it. */
+/**
+ * Forwards requests to a local broker, and its responses at 1 MB/s after a delay. A connection ends when either side
+ * closes it.
+ */
 final class SlowLink implements AutoCloseable {
     private static final int BYTES_PER_MS = 1_000;
     private static final int STEP_MS = 20;

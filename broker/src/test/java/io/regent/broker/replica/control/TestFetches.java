@@ -20,7 +20,10 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.storage.internals.log.FetchParams;
 import org.apache.kafka.storage.internals.log.FetchPartitionData;
 
-/** Fetches without a session, and without the checks of rights and metadata. A woken fetch is read by the thread that woke it. */
+/**
+ * Fetches without a session, and without the checks of rights and metadata. A woken fetch is read by the thread that
+ * woke it.
+ */
 public final class TestFetches {
 
     public static final FetchSet.Admission ALL = new FetchSet.Admission() {

@@ -32,7 +32,9 @@ class FollowerSessionTest {
 
     private record Name(Uuid topicId, String topic, int partition) {}
 
-    /** A leader's session as KIP-227 describes it. It reads requests from their bytes, and responds for all that it has. */
+    /**
+     * A leader's session as KIP-227 describes it. It reads requests from their bytes, and responds for all that it has.
+     */
     private static final class Leader {
         private final Map<Name, Position> partitions = new LinkedHashMap<>();
         private boolean grants = true;

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves the host names of brokers and ZooKeeper servers. Each attempt to connect gets a fresh look-up. While look-ups
- * fail or hang, a name keeps the addresses that it had last.
+ * Resolves the host names of brokers and ZooKeeper servers. Each attempt to connect gets a fresh look-up. While
+ * look-ups fail or hang, a name keeps the addresses that it had last.
  *
  * <p>Any thread; no call blocks. Each name that is being looked up has a thread, so a slow name delays no other.
  */
@@ -29,10 +29,15 @@ public final class HostResolver {
     /** The most names that are remembered, and that are looked up at a time; more than a cluster has nodes. */
     static final int MAX_NAMES = 1_024;
 
-    /** How long the outcome of a look-up serves further attempts, so that quick retries do not flood the name server. */
+    /**
+     * How long the outcome of a look-up serves further attempts, so that quick retries do not flood the name server.
+     */
     private static final long REUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** How long an attempt waits for a look-up if the name has had addresses before. A later result serves the next attempt. */
+    /**
+     * How long an attempt waits for a look-up if the name has had addresses before. A later result serves the next
+     * attempt.
+     */
     private static final long PATIENCE_MS = 200;
 
     /** A blocking look-up, which returns at least one address. */

@@ -52,7 +52,10 @@ public final class Route {
         failures.add(address, true);
     }
 
-    /** The address has refused a connection, or the handshake has failed. The host's other addresses come first from now on. */
+    /**
+     * The address has refused a connection, or the handshake has failed. The host's other addresses come first from now
+     * on.
+     */
     public void failed() {
         failures.add(address, false);
     }

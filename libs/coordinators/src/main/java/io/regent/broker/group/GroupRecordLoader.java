@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the groups of a partition of {@code __consumer_offsets} by replaying what {@link StandbyLogs} has kept of
- * it, or else its log. Used once, by one thread.
+ * Loads the groups of a partition of {@code __consumer_offsets} by replaying what {@link StandbyLogs} has kept of it,
+ * or else its log. Used once, by one thread.
  *
  * <p>Unreadable records are skipped. Loading stops when this broker resigns from the partition.
  */

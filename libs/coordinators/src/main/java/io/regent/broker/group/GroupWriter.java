@@ -39,8 +39,9 @@ import org.slf4j.LoggerFactory;
  *   <li>Offsets and transaction markers take effect, and get their response, when they are replicated.
  *   <li>Deletions take effect at once. If a failover loses one, the group is deleted again or expires.
  *   <li>A classic group changes in memory first. Only the response with an assignment waits for its record.
- *   <li>The records of a modern group are one batch, and take effect when the log has accepted it. If the log refuses it, the group is reverted.
- *       Every response for that group then waits until the batch is replicated, so that nobody learns what a failover can lose.
+ *   <li>The records of a modern group are one batch, and take effect when the log has accepted it. If the log refuses
+ *       it, the group is reverted. Every response for that group then waits until the batch is replicated, so that
+ *       nobody learns what a failover can lose.
  * </ul>
  *
  * <p>So a group that does not change never depends on followers. Used by the partition's events only.

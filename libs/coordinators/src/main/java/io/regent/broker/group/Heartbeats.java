@@ -21,9 +21,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.resource.ResourceType;
 
-/**
- * Serves a client's heartbeats for consumer groups (KIP-848) and streams groups (KIP-1071). Any thread may call it.
- */
+/** Serves a client's heartbeats for consumer groups (KIP-848) and streams groups (KIP-1071). Any thread may call it. */
 public record Heartbeats(GroupRequests groups, FeatureGate features, GroupClient client) {
     /** The future never fails: errors are codes in the response. */
     public CompletableFuture<Kafka4Response> serve(Kafka4Request request) {

@@ -6,9 +6,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
-/**
- * Access to the partitions of {@code __consumer_offsets} that this broker leads. Any thread may call it.
- */
+/** Access to the partitions of {@code __consumer_offsets} that this broker leads. Any thread may call it. */
 public interface OffsetsTopic {
     /**
      * Appends as the leader and returns at once, without waiting for followers.

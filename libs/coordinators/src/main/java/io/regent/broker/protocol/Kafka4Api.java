@@ -15,8 +15,8 @@ import org.apache.kafka.common.requests.RequestHeader;
  * The requests that Kafka 4's classes parse, because Kafka 3.9 lacks their api keys or their latest versions.
  *
  * <p>Kafka 3.9's {@link ApiKeys} is an enum that the server, the router and third-party authorizers all rely on. So
- * inside the broker each of these requests has a {@linkplain #routingKey routing key}, which is its own key or
- * that of the corresponding request for consumer groups. Metrics and logs show the real name.
+ * inside the broker each of these requests has a {@linkplain #routingKey routing key}, which is its own key or that of
+ * the corresponding request for consumer groups. Metrics and logs show the real name.
  */
 public enum Kafka4Api {
     CONSUMER_GROUP_HEARTBEAT(68, "ConsumerGroupHeartbeat", 0, 1, ApiKeys.CONSUMER_GROUP_HEARTBEAT),

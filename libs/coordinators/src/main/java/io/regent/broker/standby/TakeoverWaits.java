@@ -13,8 +13,8 @@ import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * Holds a coordinator's requests back while their partition is about to be served, since a refused client backs off
- * for up to a second. Requests continue in the order of their arrival, so that no commit overtakes an earlier one.
+ * Holds a coordinator's requests back while their partition is about to be served, since a refused client backs off for
+ * up to a second. Requests continue in the order of their arrival, so that no commit overtakes an earlier one.
  *
  * <p>Any thread may call it; no call blocks.
  */

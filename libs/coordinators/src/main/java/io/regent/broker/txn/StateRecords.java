@@ -20,9 +20,7 @@ import org.apache.kafka.coordinator.transaction.generated.TransactionLogKey;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue.PartitionsSchema;
 
-/**
- * The records of {@code __transaction_state}, as Apache Kafka 3.9 writes and reads them. Pure functions.
- */
+/** The records of {@code __transaction_state}, as Apache Kafka 3.9 writes and reads them. Pure functions. */
 final class StateRecords {
     private static final short KEY_VERSION = 0;
     /** The version of values that every Kafka broker since 0.11 reads. */

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Coordinates the transactional ids of the partitions that this broker leads: evaluates each {@link
- * TransactionOperation}, writes the new state, applies it once it is replicated, and sends markers. It also aborts
- * transactions that time out.
+ * Coordinates the transactional ids of the partitions that this broker leads: evaluates each
+ * {@link TransactionOperation}, writes the new state, applies it once it is replicated, and sends markers. It also
+ * aborts transactions that time out.
  *
  * <p>Confined to one thread, which passes it a number of events and then calls {@link #flush}, so that the writes to
  * one partition form one batch. No response, marker or later decision depends on a write that is not replicated yet.

@@ -56,8 +56,8 @@ import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 
 /**
- * The groups of one partition on a real log, run by the test's thread. The test decides when writes are replicated, when
- * time passes and when the clean-up runs. Requests return the error that a client gets.
+ * The groups of one partition on a real log, run by the test's thread. The test decides when writes are replicated,
+ * when time passes and when the clean-up runs. Requests return the error that a client gets.
  */
 final class SteppedGroups implements AutoCloseable {
     static final TopicPartition ID = new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, 0);

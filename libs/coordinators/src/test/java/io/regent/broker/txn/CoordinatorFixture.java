@@ -23,8 +23,8 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 
 /**
- * A coordinator whose log, leaders, brokers and clock a test moves by hand. It leads the only partition of {@code
- * __transaction_state}. One thread.
+ * A coordinator whose log, leaders, brokers and clock a test moves by hand. It leads the only partition of
+ * {@code __transaction_state}. One thread.
  */
 final class CoordinatorFixture implements StateLog, PartitionLeaders {
     static final int CONFLICT_WAIT_MS = 50;

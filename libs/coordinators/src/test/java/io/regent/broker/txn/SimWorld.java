@@ -20,8 +20,8 @@ import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
- * Three brokers with the real coordinator, partitions with the real checks of producers, a network that loses and delays,
- * and leaders that move at any time. What happens follows from the seed.
+ * Three brokers with the real coordinator, partitions with the real checks of producers, a network that loses and
+ * delays, and leaders that move at any time. What happens follows from the seed.
  */
 final class SimWorld {
     private static final int BUSY_MS = 3_000;

@@ -230,7 +230,10 @@ final class LogAppender {
         return info;
     }
 
-    /** Only this part counts as a pending write, so that records that take long to validate are not mistaken for a stall. */
+    /**
+     * Only this part counts as a pending write, so that records that take long to validate are not mistaken for a
+     * stall.
+     */
     private LogAppendInfo append(CheckedRecords checked, AppendOrigin origin, VerificationGuard guard, long nowMs)
             throws IOException {
         return store.writes().call(() -> rollAndWrite(checked, origin, guard, nowMs));

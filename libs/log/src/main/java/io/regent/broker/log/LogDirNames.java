@@ -28,8 +28,8 @@ public final class LogDirNames {
     public static final String ZOOKEEPER = "regent-zookeeper";
 
     /**
-     * Directories that hold no log of a broker. Those of Kafka are the metadata of KRaft, which stays after an abandoned migration, and
-     * the cache of tiered storage.
+     * Directories that hold no log of a broker. Those of Kafka are the metadata of KRaft, which stays after an
+     * abandoned migration, and the cache of tiered storage.
      */
     private static final Set<String> IGNORED = Set.of("__cluster_metadata-0", "remote-log-index-cache", ZOOKEEPER);
 
@@ -39,7 +39,9 @@ public final class LogDirNames {
         return topicPartition.topic() + "-" + topicPartition.partition();
     }
 
-    /** A new name for a log that waits for its deletion; a long topic name is shortened so that the name stays legal. */
+    /**
+     * A new name for a log that waits for its deletion; a long topic name is shortened so that the name stays legal.
+     */
     public static String forDeletion(TopicPartition topicPartition) {
         return outOfUse(topicPartition, DELETE_SUFFIX);
     }

@@ -16,7 +16,10 @@ import org.apache.kafka.storage.internals.log.EpochEntry;
 final class LogEpochs extends LeaderEpochFileCache {
     private final EpochCheckpoint checkpoint;
 
-    /** The newest entry, or null if that is not known. Each appended batch is compared with it, without the cache's lock. */
+    /**
+     * The newest entry, or null if that is not known. Each appended batch is compared with it, without the cache's
+     * lock.
+     */
     private volatile EpochEntry newest;
 
     private LogEpochs(TopicPartition topicPartition, EpochCheckpoint checkpoint) {

@@ -56,7 +56,10 @@ public final class LogLoader {
     /** What recovery found in segments, by base offset; each segment is recovered once. */
     private final Map<Long, SegmentRecovery.Result> recovered = new HashMap<>();
 
-    /** Producer state that goes from one recovered segment to the next; recreating it would list the directory each time. */
+    /**
+     * Producer state that goes from one recovered segment to the next; recreating it would list the directory each
+     * time.
+     */
     private Optional<ProducerStateManager> recoveredProducers = Optional.empty();
 
     /** The state that the log continues with; null until {@link #loadProducers}. */

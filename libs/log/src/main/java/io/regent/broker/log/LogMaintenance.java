@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Changes a log other than by appending: rolls, flushes, truncates, retires and replaces segments, and keeps epochs,
- * producer snapshots and watermarks in step. Any thread may call it; it takes the partition log's lock itself. It
- * never decides whether a change is due.
+ * producer snapshots and watermarks in step. Any thread may call it; it takes the partition log's lock itself. It never
+ * decides whether a change is due.
  */
 public final class LogMaintenance {
     private static final Logger LOG = LoggerFactory.getLogger(LogMaintenance.class);

@@ -69,7 +69,10 @@ public final class LogScan {
         return MemoryRecords.readableRecords(buffer);
     }
 
-    /** Passes on each record of a batch, and returns their number. Iterating over the batch itself would allocate the codec's buffers anew. */
+    /**
+     * Passes on each record of a batch, and returns their number. Iterating over the batch itself would allocate the
+     * codec's buffers anew.
+     */
     public static int forEachRecord(RecordBatch batch, Consumer<Record> action) {
         int count = 0;
         try (CloseableIterator<Record> records = batch.streamingIterator(DecompressionBuffers.SHARED)) {

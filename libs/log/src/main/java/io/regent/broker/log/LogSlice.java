@@ -20,10 +20,11 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogSegment;
 
 /**
- * What a read of a log returns: a range of a segment. It holds no bytes; they are taken from the {@link TailCache} or the file when they are
- * sent. Immutable; any thread.
+ * What a read of a log returns: a range of a segment. It holds no bytes; they are taken from the {@link TailCache} or
+ * the file when they are sent. Immutable; any thread.
  *
- * <p>After a truncation, other records may be appended at the same positions. So a slice is valid only until its log is truncated below the slice's end.
+ * <p>After a truncation, other records may be appended at the same positions. So a slice is valid only until its log is
+ * truncated below the slice's end.
  */
 public final class LogSlice extends AbstractRecords {
     /** A read that takes longer than this did not come from the page cache. */
@@ -37,7 +38,9 @@ public final class LogSlice extends AbstractRecords {
         int write(LogSlice slice, int skipped, int length) throws IOException;
     }
 
-    /** The records of a slice are gone. That is an ordinary result of a change of leaders, and no failure of the disk. */
+    /**
+     * The records of a slice are gone. That is an ordinary result of a change of leaders, and no failure of the disk.
+     */
     public static final class TruncatedException extends EOFException {
         private static final long serialVersionUID = 1;
 
@@ -82,7 +85,10 @@ public final class LogSlice extends AbstractRecords {
         return new TruncatedException("The log of " + store.topicPartition() + " was truncated after it was read");
     }
 
-    /** As {@link #copy}, but never reads the file. False if the bytes are not in memory; the target's content is arbitrary then. */
+    /**
+     * As {@link #copy}, but never reads the file. False if the bytes are not in memory; the target's content is
+     * arbitrary then.
+     */
     public boolean copyFromMemory(int skipped, ByteBuffer target) throws IOException {
         SegmentTail tail = store.tail();
         boolean copied = tail.segment() == segment && tail.copy(position + skipped, target);
@@ -91,7 +97,8 @@ public final class LogSlice extends AbstractRecords {
     }
 
     /**
-     * Fills what remains of {@code target}, from the slice's byte {@code skipped} on. The target's position stays. May wait for the disk.
+     * Fills what remains of {@code target}, from the slice's byte {@code skipped} on. The target's position stays. May
+     * wait for the disk.
      *
      * @throws IOException if the log was truncated
      * @throws KafkaStorageException if the file cannot be read
@@ -141,7 +148,8 @@ public final class LogSlice extends AbstractRecords {
     /**
      * Opens the segment's file once more, for a caller that needs it to stay open. The caller closes it.
      *
-     * @return empty if that fails, or if the name may belong to another file, as after a deletion or a replacement by the cleaner
+     * @return empty if that fails, or if the name may belong to another file, as after a deletion or a replacement by
+     *     the cleaner
      */
     public Optional<FileChannel> openFile() {
         FileRecords records = segment.log();

@@ -36,8 +36,8 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  * One replica's log: appends, reads, truncates and retires records in Kafka's own segment files. Any thread may call
  * it; one lock orders the writes, reads take none. It never talks to another broker and does not know who leads.
  *
- * <p>A disk error throws {@link org.apache.kafka.common.errors.KafkaStorageException} and takes the whole log
- * directory offline. Truncation goes through {@link LogManager}, which keeps the cleaner away meanwhile.
+ * <p>A disk error throws {@link org.apache.kafka.common.errors.KafkaStorageException} and takes the whole log directory
+ * offline. Truncation goes through {@link LogManager}, which keeps the cleaner away meanwhile.
  */
 public final class PartitionLog {
     private final Object lock = new Object();
@@ -104,7 +104,9 @@ public final class PartitionLog {
         store.updateConfig(newConfig);
     }
 
-    /** About when the last append took place, on the monotonic clock. Empty if there was none since the log was opened. */
+    /**
+     * About when the last append took place, on the monotonic clock. Empty if there was none since the log was opened.
+     */
     public OptionalLong lastAppendMs() {
         return store.lastAppendMs();
     }
@@ -163,13 +165,16 @@ public final class PartitionLog {
         }
     }
 
-    /** As {@link #appendAsLeader(MemoryRecords, int, AppendOrigin, VerificationGuard)}, with no verified transaction. */
+    /**
+     * As {@link #appendAsLeader(MemoryRecords, int, AppendOrigin, VerificationGuard)}, with no verified transaction.
+     */
     public LogAppendInfo appendAsLeader(MemoryRecords records, int leaderEpoch, AppendOrigin origin) {
         return appendAsLeader(records, leaderEpoch, origin, VerificationGuard.SENTINEL);
     }
 
     /**
-     * Checks the records, gives them offsets and appends them. The bytes of {@code records} may be changed, unless they are refused.
+     * Checks the records, gives them offsets and appends them. The bytes of {@code records} may be changed, unless they
+     * are refused.
      *
      * @param guard what {@link LogProducers#startVerification} gave, for transactional records
      * @return the offsets; those of the earlier append when an idempotent producer repeats itself

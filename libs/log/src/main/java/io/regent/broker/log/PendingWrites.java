@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The unfinished writes of one log directory for which a producer, a leader or the controller waits. Background flushes and reads do
- * not count, since they may take long on a disk that is only busy.
+ * The unfinished writes of one log directory for which a producer, a leader or the controller waits. Background flushes
+ * and reads do not count, since they may take long on a disk that is only busy.
  *
- * <p>Any thread may write, and one thread calls {@link #tick}. A write costs two atomic additions and reads no clock: it joins the
- * current one of two generations, and a new generation begins at the first tick after the older one has finished. Ages are counted in
- * ticks, so a pause of the whole JVM adds only one.
+ * <p>Any thread may write, and one thread calls {@link #tick}. A write costs two atomic additions and reads no clock:
+ * it joins the current one of two generations, and a new generation begins at the first tick after the older one has
+ * finished. Ages are counted in ticks, so a pause of the whole JVM adds only one.
  */
 public final class PendingWrites {
     /**

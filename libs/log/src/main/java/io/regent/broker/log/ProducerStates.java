@@ -11,9 +11,10 @@ import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.VerificationStateEntry;
 
 /**
- * Kafka's producer state, but a verification with the coordinator (KIP-890) does not expire while a batch may be waiting for it: the
- * batch would be refused with an error that clients treat as fatal. Kafka counts producer.id.expiration.ms on the wall clock, and from
- * a producer's first attempt. Called under the partition log's lock.
+ * Kafka's producer state, but a verification with the coordinator (KIP-890) does not expire while a batch may be
+ * waiting for it: the batch would be refused with an error that clients treat as fatal. Kafka counts
+ * producer.id.expiration.ms on the wall clock, and from a producer's first attempt. Called under the partition log's
+ * lock.
  */
 final class ProducerStates extends ProducerStateManager {
     private record Verification(VerificationStateEntry entry, long lastAttemptMs) {}

@@ -43,8 +43,8 @@ final class ProducerValidation {
 
     /**
      * Checks every batch that has a producer id. An unknown producer may begin with any sequence number: its state may
-     * have expired, or the topic may have been deleted and created again, and some clients fail permanently when they are
-     * refused then.
+     * have expired, or the topic may have been deleted and created again, and some clients fail permanently when they
+     * are refused then.
      *
      * @param first the position of the first batch
      * @throws org.apache.kafka.common.errors.OutOfOrderSequenceException on a sequence gap

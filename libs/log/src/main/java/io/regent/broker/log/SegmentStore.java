@@ -129,8 +129,8 @@ public final class SegmentStore {
     }
 
     /**
-     * segment.index.bytes may have changed since the index was written or opened. The index must neither shrink below its
-     * contents nor outgrow the limit that it was opened with, because a truncation resizes it to that limit.
+     * segment.index.bytes may have changed since the index was written or opened. The index must neither shrink below
+     * its contents nor outgrow the limit that it was opened with, because a truncation resizes it to that limit.
      */
     private void makeRoom(AbstractIndex index) throws IOException {
         index.resize(Math.max(Math.min(config.maxIndexSize, index.maxIndexSize()), index.sizeInBytes()));

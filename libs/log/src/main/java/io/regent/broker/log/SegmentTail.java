@@ -77,7 +77,8 @@ final class SegmentTail {
     }
 
     /**
-     * Fills what remains of {@code target} with the segment's bytes from a position on; they must be below the log end. The target's position stays.
+     * Fills what remains of {@code target} with the segment's bytes from a position on; they must be below the log end.
+     * The target's position stays.
      *
      * @return false if some of them are not in memory; the target's content is arbitrary then
      */

@@ -12,11 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The offsets that bound what may be read: log start, high watermark and last stable offset. Any thread may call it, and getters take no
- * lock. It never writes to disk.
+ * The offsets that bound what may be read: log start, high watermark and last stable offset. Any thread may call it,
+ * and getters take no lock. It never writes to disk.
  *
- * <p>The high watermark rises under a lock of its own, so that it does not wait for a write to a stalled disk. That lock also guards the
- * open and unreplicated transactions in the producer state. All other changes take the partition log's lock first.
+ * <p>The high watermark rises under a lock of its own, so that it does not wait for a write to a stalled disk. That
+ * lock also guards the open and unreplicated transactions in the producer state. All other changes take the partition
+ * log's lock first.
  */
 final class Watermarks {
     private static final Logger LOG = LoggerFactory.getLogger(Watermarks.class);
@@ -126,7 +127,10 @@ final class Watermarks {
         return wanted.messageOffset >= end.messageOffset ? end : wanted;
     }
 
-    /** As {@link #update}, for a follower: one thread appends, truncates and calls this. @return the new offset, if it changed */
+    /**
+     * As {@link #update}, for a follower: one thread appends, truncates and calls this. @return the new offset, if it
+     * changed
+     */
     OptionalLong maybeUpdate(long offset) {
         LogOffsetMetadata wanted = new LogOffsetMetadata(offset);
         return bounded(wanted).messageOffset == highWatermark.messageOffset

@@ -15,7 +15,8 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
- * What a leader knows of its producers, with the broker's own checks and without a log. For simulations of transactions.
+ * What a leader knows of its producers, with the broker's own checks and without a log. For simulations of
+ * transactions.
  */
 public final class SimulatedProducers {
     private final ProducerStateManager producers;

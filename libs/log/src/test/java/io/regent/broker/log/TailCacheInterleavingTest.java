@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Lincheck explores the interleavings of a reader and a writer. It assumes sequential consistency, so it does not check the fences. */
+/**
+ * Lincheck explores the interleavings of a reader and a writer. It assumes sequential consistency, so it does not check
+ * the fences.
+ */
 @Tag("thorough")
 class TailCacheInterleavingTest {
     private static final int INTERLEAVINGS = 300;
@@ -17,7 +20,9 @@ class TailCacheInterleavingTest {
     /** Two such batches do not fit a page, so the second overwrites the first. */
     private static final int BATCH_BYTES = TailCache.PAGE_BYTES / 2;
 
-    /** Lincheck switches threads only at objects that it knows to be shared, and it does not see what a lambda captures. */
+    /**
+     * Lincheck switches threads only at objects that it knows to be shared, and it does not see what a lambda captures.
+     */
     private static volatile TailCache cache;
 
     @Test

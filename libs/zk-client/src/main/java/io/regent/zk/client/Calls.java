@@ -28,8 +28,9 @@ public final class Calls {
     private Calls() {}
 
     /**
-     * Passes the outcome of a call to one of two callbacks. An exception that a callback throws is logged. So is one that a stage of
-     * the call throws; it counts as a failure with {@code SYSTEMERROR}, so that nobody waits for the outcome forever.
+     * Passes the outcome of a call to one of two callbacks. An exception that a callback throws is logged. So is one
+     * that a stage of the call throws; it counts as a failure with {@code SYSTEMERROR}, so that nobody waits for the
+     * outcome forever.
      */
     public static <T> void then(CompletableFuture<T> call, Consumer<T> onResult, Consumer<ZkFailure> onFailure) {
         var unused = call.whenComplete((result, thrown) -> {
@@ -82,7 +83,10 @@ public final class Calls {
         return Lists.partition(items, BATCH);
     }
 
-    /** Creates those of these znodes and their parents that are missing, without data. Another node may do so at the same time. */
+    /**
+     * Creates those of these znodes and their parents that are missing, without data. Another node may do so at the
+     * same time.
+     */
     public static CompletableFuture<Void> createMissing(ZkHandle handle, List<String> wanted) {
         Set<String> paths = new LinkedHashSet<>();
         for (String path : wanted) {

@@ -11,8 +11,9 @@ import org.apache.zookeeper.common.X509Exception;
  * Configuration of one ZooKeeper client.
  *
  * <p>TLS and the login come from {@link ZkSecurity} alone. {@link ZKClientConfig} would make the JDK load all trusted
- * certificates just to look up the names of its properties for TLS, which takes longer than the rest of the client's start. With
- * this configuration, watches end with the connection. Created by one thread, then read by the client's threads.
+ * certificates just to look up the names of its properties for TLS, which takes longer than the rest of the client's
+ * start. With this configuration, watches end with the connection. Created by one thread, then read by the client's
+ * threads.
  */
 public final class ClientConfig extends ZKClientConfig {
 

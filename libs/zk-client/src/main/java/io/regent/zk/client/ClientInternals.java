@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two things that a quick move needs and ZooKeeper's client has no API for: to give up a connection, and to connect without
- * first sleeping for up to a second. This is the only class that uses the client's private members. The caller synchronizes.
+ * The two things that a quick move needs and ZooKeeper's client has no API for: to give up a connection, and to connect
+ * without first sleeping for up to a second. This is the only class that uses the client's private members. The caller
+ * synchronizes.
  */
 final class ClientInternals {
 

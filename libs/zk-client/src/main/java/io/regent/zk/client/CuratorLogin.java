@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the logins of a Curator client. ZooKeeper's client never connects again after a failed login, and Curator does not
- * replace it, so this class does. Thread-safe.
+ * Follows the logins of a Curator client. ZooKeeper's client never connects again after a failed login, and Curator
+ * does not replace it, so this class does. Thread-safe.
  */
 final class CuratorLogin implements CuratorListener {
 

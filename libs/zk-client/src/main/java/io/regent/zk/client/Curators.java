@@ -17,8 +17,8 @@ public final class Curators {
     private Curators() {}
 
     /**
-     * Returns a connected client, which the caller closes. The client does not retry a failed call. It gives each new znode
-     * the ACL of its path, and opens a new session after a failed login.
+     * Returns a connected client, which the caller closes. The client does not retry a failed call. It gives each new
+     * znode the ACL of its path, and opens a new session after a failed login.
      *
      * @param timeoutMs limit for connecting, and for each synchronous call afterwards
      * @throws TimeoutException if no server accepts the session in time

@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 /**
  * {@link SessionThread} over an executor with one thread.
  *
- * <p>This is not the event thread of ZooKeeper's client, which must never block. Tasks submitted after {@link #close} are
- * dropped. An exception in a task is logged and does not affect later tasks.
+ * <p>This is not the event thread of ZooKeeper's client, which must never block. Tasks submitted after {@link #close}
+ * are dropped. An exception in a task is logged and does not affect later tasks.
  */
 final class ExecutorThread implements SessionThread, AutoCloseable {
 

@@ -13,8 +13,9 @@ import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.JaasUtils;
 
 /**
- * Adds sections to the JVM's JAAS configuration, the only place where ZooKeeper looks for a login. Each distinct entry gets a section
- * of its own, so nodes in one JVM can have different logins. The sections of the JAAS file stay visible. Thread-safe.
+ * Adds sections to the JVM's JAAS configuration, the only place where ZooKeeper looks for a login. Each distinct entry
+ * gets a section of its own, so nodes in one JVM can have different logins. The sections of the JAAS file stay visible.
+ * Thread-safe.
  */
 public final class JaasSections extends Configuration {
 

@@ -11,8 +11,8 @@ import java.util.Optional;
 final class MoveLimit {
 
     /**
-     * The most moves in one window, because each fails the calls in flight and makes the node read all topics again. Beyond this limit,
-     * only the client's own timeouts end a connection.
+     * The most moves in one window, because each fails the calls in flight and makes the node read all topics again.
+     * Beyond this limit, only the client's own timeouts end a connection.
      */
     private static final int MAX_MOVES = 3;
 

@@ -5,8 +5,8 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * ZooKeeper's client, extended to change its server quickly. To the client a move is an ordinary reconnect, so it keeps the
- * session, the login and the last zxid that it has seen. Thread-safe.
+ * ZooKeeper's client, extended to change its server quickly. To the client a move is an ordinary reconnect, so it keeps
+ * the session, the login and the last zxid that it has seen. Thread-safe.
  */
 class MovingClient extends ZooKeeper {
 

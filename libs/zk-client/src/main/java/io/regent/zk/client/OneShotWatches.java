@@ -12,7 +12,8 @@ import org.apache.zookeeper.ZooKeeper;
 /**
  * Emulates persistent watches on a server that has one-shot watches only.
  *
- * <p>Each watch is set again before its event is passed on, so a caller that reads on an event misses no change. Thread-safe.
+ * <p>Each watch is set again before its event is passed on, so a caller that reads on an event misses no change.
+ * Thread-safe.
  */
 final class OneShotWatches {
 
@@ -25,8 +26,9 @@ final class OneShotWatches {
     }
 
     /**
-     * Notifies the watcher of each later change of the znode and of the list of its children. Must be called again after a
-     * reconnect, since a watch that was just being set is lost. ZooKeeper's client keeps one copy of a watch that is set twice.
+     * Notifies the watcher of each later change of the znode and of the list of its children. Must be called again
+     * after a reconnect, since a watch that was just being set is lost. ZooKeeper's client keeps one copy of a watch
+     * that is set twice.
      */
     void watch(String path, Watcher watcher) {
         set(

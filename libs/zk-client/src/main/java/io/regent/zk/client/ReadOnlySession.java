@@ -8,8 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.data.ACL;
 
 /**
- * A session that cannot change ZooKeeper: each write fails with {@code NOTREADONLY} without being sent, and a missing chroot is not
- * created. Code that is written for a node's session can run over it. Any thread, except where {@link ZkSession} says otherwise.
+ * A session that cannot change ZooKeeper: each write fails with {@code NOTREADONLY} without being sent, and a missing
+ * chroot is not created. Code that is written for a node's session can run over it. Any thread, except where
+ * {@link ZkSession} says otherwise.
  */
 public final class ReadOnlySession implements ZkSession, AutoCloseable {
     private final ZooKeeperSession session;

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out why ZooKeeper does not accept a client. ZooKeeper's client only logs the cause, and tries again. Stateless; any
- * thread.
+ * Finds out why ZooKeeper does not accept a client. ZooKeeper's client only logs the cause, and tries again. Stateless;
+ * any thread.
  */
 final class Refusals {
 

@@ -13,8 +13,8 @@ public final class Retry implements ZkSession.Listener {
     }
 
     /**
-     * Schedules the repetition of a failed call, after {@link ZkSession#RETRY_MS} at most. A call fails before the session reports
-     * that its connection is lost, so the caller cannot tell whether a reconnect will follow.
+     * Schedules the repetition of a failed call, after {@link ZkSession#RETRY_MS} at most. A call fails before the
+     * session reports that its connection is lost, so the caller cannot tell whether a reconnect will follow.
      */
     public static void schedule(ZkSession session, Runnable task) {
         Retry retry = new Retry(session, task);

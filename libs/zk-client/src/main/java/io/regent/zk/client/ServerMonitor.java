@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends heartbeats over a client's session, gathers {@link ServerEvidence} while the client waits, and moves the session when the
- * evidence says so. It runs on a thread of its own until the client ends.
+ * Sends heartbeats over a client's session, gathers {@link ServerEvidence} while the client waits, and moves the
+ * session when the evidence says so. It runs on a thread of its own until the client ends.
  */
 final class ServerMonitor implements Runnable {
 

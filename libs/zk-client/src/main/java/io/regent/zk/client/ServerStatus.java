@@ -46,7 +46,10 @@ public final class ServerStatus {
         return readWith(ClientConfig::tlsContext, server, security, timeoutMs);
     }
 
-    /** The server's response to {@code conf}, which is a refusal unless its {@code 4lw.commands.whitelist} has that word. Blocks. */
+    /**
+     * The server's response to {@code conf}, which is a refusal unless its {@code 4lw.commands.whitelist} has that
+     * word. Blocks.
+     */
     public static String readConfiguration(InetSocketAddress server, ZkSecurity security, int timeoutMs)
             throws IOException {
         return send(
@@ -58,7 +61,10 @@ public final class ServerStatus {
         return send("srvr", host, port, tls, timeoutMs);
     }
 
-    /** As {@link #read}, for a caller that queries often and keeps its TLS context. The server's address must be resolved. */
+    /**
+     * As {@link #read}, for a caller that queries often and keeps its TLS context. The server's address must be
+     * resolved.
+     */
     static String readWith(TlsContexts contexts, InetSocketAddress server, ZkSecurity security, int timeoutMs)
             throws IOException {
         Optional<ZkSecurity> tls = Optional.of(security).filter(ZkSecurity::hasTls);
@@ -110,8 +116,9 @@ public final class ServerStatus {
     }
 
     /**
-     * A server that rejects the client's certificate sends an alert and closes the connection, while the client may still be
-     * writing. The failed write would hide that alert, so this socket leaves it to the next read to report the end.
+     * A server that rejects the client's certificate sends an alert and closes the connection, while the client may
+     * still be writing. The failed write would hide that alert, so this socket leaves it to the next read to report the
+     * end.
      */
     private static final class SocketWithoutWriteErrors extends Socket {
         @Override

@@ -49,7 +49,9 @@ final class Servers implements HostProvider {
     /** A connection that ends sooner than this counts as a failed attempt. */
     private static final long STABLE_MS = 1_000;
 
-    /** How long an attempt waits for look-ups while some server has an address. A later result serves the next attempt. */
+    /**
+     * How long an attempt waits for look-ups while some server has an address. A later result serves the next attempt.
+     */
     private static final long LOOK_UP_MS = 250;
 
     /** How long an attempt waits for look-ups while no server has an address. */
@@ -101,7 +103,10 @@ final class Servers implements HostProvider {
         return names.size() > 1 || !HostResolver.isFixed(names.getFirst().getHostString());
     }
 
-    /** Takes over what the look-ups have found so far, and starts further ones. A new address is tried first. Does not block. */
+    /**
+     * Takes over what the look-ups have found so far, and starts further ones. A new address is tried first. Does not
+     * block.
+     */
     synchronized void refresh() {
         Set<InetSocketAddress> found = new LinkedHashSet<>();
         for (InetSocketAddress name : names) {

@@ -41,8 +41,8 @@ final class SessionClient extends MovingClient {
     }
 
     /**
-     * Closes the connection and keeps the session, as the end of this process would. The client never connects again. Blocks for a
-     * second at most.
+     * Closes the connection and keeps the session, as the end of this process would. The client never connects again.
+     * Blocks for a second at most.
      */
     void abandonSession() {
         ending = true;
@@ -56,7 +56,8 @@ final class SessionClient extends MovingClient {
     }
 
     /**
-     * Runs the task on the thread that talks to ZooKeeper, once it is connected. While the task blocks, nothing is sent, not even pings.
+     * Runs the task on the thread that talks to ZooKeeper, once it is connected. While the task blocks, nothing is
+     * sent, not even pings.
      */
     void executeOnNetworkThread(Runnable task) {
         RequestHeader header = new RequestHeader();

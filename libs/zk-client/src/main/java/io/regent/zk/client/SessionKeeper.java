@@ -15,9 +15,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps one session for as long as ZooKeeper does, with one client after another. Session's thread only.
  *
- * <p>ZooKeeper's client gives up permanently in cases where the session may still exist: when it has heard nothing for 4/3 of the session's
- * timeout (ZOOKEEPER-4508), and when its login fails. It also stays disconnected as long as all servers hold older data than it
- * has seen. In each case another client takes over with the session's id and password, and ZooKeeper decides.
+ * <p>ZooKeeper's client gives up permanently in cases where the session may still exist: when it has heard nothing for
+ * 4/3 of the session's timeout (ZOOKEEPER-4508), and when its login fails. It also stays disconnected as long as all
+ * servers hold older data than it has seen. In each case another client takes over with the session's id and password,
+ * and ZooKeeper decides.
  */
 final class SessionKeeper {
 
@@ -123,8 +124,9 @@ final class SessionKeeper {
         }
 
         /**
-         * Whether a server expired the session, rather than this client giving up. A server signals expiry by a session timeout of 0.
-         * A client that found no server has that timeout too, but reports expiry only after {@code clientLimitMs}.
+         * Whether a server expired the session, rather than this client giving up. A server signals expiry by a session
+         * timeout of 0. A client that found no server has that timeout too, but reports expiry only after
+         * {@code clientLimitMs}.
          */
         boolean wasExpiredByServer() {
             return zooKeeper.getSessionTimeout() == 0 && (wasConnected || thread.nowMs() - sinceMs < clientLimitMs);

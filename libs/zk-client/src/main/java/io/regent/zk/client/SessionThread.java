@@ -3,8 +3,8 @@ package io.regent.zk.client;
 import java.util.concurrent.Executor;
 
 /**
- * The one thread that runs all of a node's code that uses ZooKeeper, so that none of that code needs a lock. It also provides
- * that code's clock, which a simulation replaces. Thread-safe.
+ * The one thread that runs all of a node's code that uses ZooKeeper, so that none of that code needs a lock. It also
+ * provides that code's clock, which a simulation replaces. Thread-safe.
  */
 public interface SessionThread extends Executor {
 

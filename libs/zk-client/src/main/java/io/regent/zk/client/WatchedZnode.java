@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Watches a znode, reads it again after each change, and keeps the latest result. Session's thread only.
  *
- * <p>At most one read is in flight. However many changes arrive meanwhile, one more read follows. A read that fails because the
- * connection is lost is repeated when the owner calls {@link #watch} on the reconnect; after any other failure it is retried.
+ * <p>At most one read is in flight. However many changes arrive meanwhile, one more read follows. A read that fails
+ * because the connection is lost is repeated when the owner calls {@link #watch} on the reconnect; after any other
+ * failure it is retried.
  */
 public final class WatchedZnode<T> {
 
@@ -71,7 +72,10 @@ public final class WatchedZnode<T> {
         return !stale && !reading;
     }
 
-    /** Sets the watch in this session, and reads. To be called after a reconnect too, since missed changes are not replayed. */
+    /**
+     * Sets the watch in this session, and reads. To be called after a reconnect too, since missed changes are not
+     * replayed.
+     */
     public void watch(ZkHandle handle) {
         if (handle != watchedHandle) {
             watchedHandle = handle;

@@ -29,7 +29,10 @@ public final class ZkFailure extends RuntimeException {
         };
     }
 
-    /** The failure with which a future completed. Any other exception is a bug, and thrown as the cause of an {@link IllegalStateException}. */
+    /**
+     * The failure with which a future completed. Any other exception is a bug, and thrown as the cause of an
+     * {@link IllegalStateException}.
+     */
     public static ZkFailure of(Throwable thrown) {
         Throwable cause = Errors.maybeUnwrapException(thrown);
         if (cause instanceof ZkFailure failure) {

@@ -10,11 +10,12 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.Watcher;
 
 /**
- * The calls of one ZooKeeper session. All are asynchronous and pipelined: ZooKeeper serves them in the order in which they are
- * made, and none waits for the reply to the one before.
+ * The calls of one ZooKeeper session. All are asynchronous and pipelined: ZooKeeper serves them in the order in which
+ * they are made, and none waits for the reply to the one before.
  *
- * <p>Thread-safe. Futures complete on the session's thread, and fail with {@link ZkFailure}. Watch events that ZooKeeper sends
- * before a reply are delivered before it. Nothing is retried: after a lost connection, only the caller knows whether that is safe.
+ * <p>Thread-safe. Futures complete on the session's thread, and fail with {@link ZkFailure}. Watch events that
+ * ZooKeeper sends before a reply are delivered before it. Nothing is retried: after a lost connection, only the caller
+ * knows whether that is safe.
  */
 public interface ZkHandle {
 
@@ -24,13 +25,15 @@ public interface ZkHandle {
     /** Reads one znode; empty if it does not exist. */
     CompletableFuture<Optional<Znode>> read(String path);
 
-    /** Reads many znodes in one call. Results have the order of the paths, and are empty where a znode does not exist. The caller
-     * limits the number of paths. */
+    /**
+     * Reads many znodes in one call. Results have the order of the paths, and are empty where a znode does not exist.
+     * The caller limits the number of paths.
+     */
     CompletableFuture<List<Optional<Znode>>> readAll(List<String> paths);
 
     /**
-     * As {@link #readAll}, and notifies the watcher of at least the next change of each znode that exists, unless the connection is
-     * lost before. Every server supports this.
+     * As {@link #readAll}, and notifies the watcher of at least the next change of each znode that exists, unless the
+     * connection is lost before. Every server supports this.
      */
     default CompletableFuture<List<Optional<Znode>>> readAndWatch(List<String> paths, Watcher watcher) {
         return CompletableFuture.allOf(paths.stream()
@@ -42,7 +45,10 @@ public interface ZkHandle {
     /** The names of a znode's children; empty when it does not exist. */
     CompletableFuture<List<String>> children(String path);
 
-    /** Applies all of these operations or none. Fails with the code and path of the first one that failed. Each new znode gets the ACL of its path. */
+    /**
+     * Applies all of these operations or none. Fails with the code and path of the first one that failed. Each new
+     * znode gets the ACL of its path.
+     */
     CompletableFuture<List<OpResult>> multi(List<Op> ops);
 
     /** Creates a znode. Returns its path, which for a sequential znode ends with its number. */
@@ -52,8 +58,8 @@ public interface ZkHandle {
     CompletableFuture<Integer> set(String path, byte[] data, int expectedVersion);
 
     /**
-     * Notifies the watcher of each later change at the path, and below it if recursive, until the connection is lost. Fails with
-     * {@code UNIMPLEMENTED} if this server has no recursive watches.
+     * Notifies the watcher of each later change at the path, and below it if recursive, until the connection is lost.
+     * Fails with {@code UNIMPLEMENTED} if this server has no recursive watches.
      */
     CompletableFuture<Void> watch(String path, AddWatchMode mode, Watcher watcher);
 
@@ -61,7 +67,8 @@ public interface ZkHandle {
     CompletableFuture<Void> unwatch(String path);
 
     /**
-     * Lets the server of this session catch up: it serves later calls only when it has applied every write that was complete by now.
+     * Lets the server of this session catch up: it serves later calls only when it has applied every write that was
+     * complete by now.
      */
     CompletableFuture<Void> sync(String path);
 }

@@ -40,8 +40,9 @@ public final class ZkSecurity {
     }
 
     /**
-     * Reads {@code zookeeper.ssl.*}, {@code zookeeper.clientCnxnSocket}, {@link #SET_ACL} and {@link #JAAS_CONFIG}, and ignores
-     * other keys. What is not set is taken from ZooKeeper's system properties and the JAAS file, as in Kafka. Reads the stores.
+     * Reads {@code zookeeper.ssl.*}, {@code zookeeper.clientCnxnSocket}, {@link #SET_ACL} and {@link #JAAS_CONFIG}, and
+     * ignores other keys. What is not set is taken from ZooKeeper's system properties and the JAAS file, as in Kafka.
+     * Reads the stores.
      *
      * @param config the values that were set in a broker's or a command's file, without defaults
      * @throws ConfigException naming the key, the file and the fault

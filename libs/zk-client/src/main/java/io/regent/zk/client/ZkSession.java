@@ -5,13 +5,16 @@ import java.util.Optional;
 /**
  * A node's ZooKeeper session. After an expiry, a new one is opened.
  *
- * <p>A {@link Listener} learns when a session begins, so that it can create its ephemeral znodes and watches again. Listeners are
- * called on the session's thread, in the order in which they were added. While ZooKeeper cannot be reached, the session is
- * kept: only ZooKeeper decides that it has expired, so the active controller keeps its term when ZooKeeper restarts.
+ * <p>A {@link Listener} learns when a session begins, so that it can create its ephemeral znodes and watches again.
+ * Listeners are called on the session's thread, in the order in which they were added. While ZooKeeper cannot be
+ * reached, the session is kept: only ZooKeeper decides that it has expired, so the active controller keeps its term
+ * when ZooKeeper restarts.
  */
 public interface ZkSession {
 
-    /** Pause before a call that ZooKeeper refused is repeated, so that a server in trouble is not flooded with requests. */
+    /**
+     * Pause before a call that ZooKeeper refused is repeated, so that a server in trouble is not flooded with requests.
+     */
     long RETRY_MS = 1_000;
 
     /** Is notified of changes of the session, on the session's thread. */

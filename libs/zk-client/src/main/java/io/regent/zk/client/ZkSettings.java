@@ -5,10 +5,11 @@ package io.regent.zk.client;
  *
  * @param connect {@code zookeeper.connect}: {@code host:port,host:port/chroot}
  * @param sessionTimeoutMs {@code zookeeper.session.timeout.ms}, as requested; the server may grant another
- * @param connectionTimeoutMs {@code zookeeper.connection.timeout.ms}: how long a starting node waits for its first session
+ * @param connectionTimeoutMs {@code zookeeper.connection.timeout.ms}: how long a starting node waits for its first
+ *     session
  * @param maxInFlight {@code zookeeper.max.in.flight.requests}: how many batches are in flight at once
- * @param maxWatchedWrites after this many writes in a row, by this node or by the active controller, a node may pause its
- *     watches on topics
+ * @param maxWatchedWrites after this many writes in a row, by this node or by the active controller, a node may pause
+ *     its watches on topics
  * @param security TLS, the login, and the ACLs of new znodes
  */
 public record ZkSettings(

@@ -1,6 +1,9 @@
 package io.regent.zk.client;
 
-/** ZooKeeper could not be reached, or did not respond, in time, or has refused this node. The message names {@code zookeeper.connect} and the cause. */
+/**
+ * ZooKeeper could not be reached, or did not respond, in time, or has refused this node. The message names
+ * {@code zookeeper.connect} and the cause.
+ */
 public final class ZkUnreachableException extends RuntimeException {
 
     public ZkUnreachableException(String message) {

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A server older than 3.6 supports neither multi reads nor persistent watches, and a newer one that runs
  * {@code WatchManagerOptimized} does not support the latter. Then znodes are read one by one, pipelined, and
- * {@link OneShotWatches} watches single znodes; trees cannot be watched. That depends on the server that the client is connected
- * to, since the servers of an ensemble may differ while it is upgraded.
+ * {@link OneShotWatches} watches single znodes; trees cannot be watched. That depends on the server that the client is
+ * connected to, since the servers of an ensemble may differ while it is upgraded.
  */
 final class ZooKeeperHandle implements ZkHandle {
 
@@ -325,8 +325,9 @@ final class ZooKeeperHandle implements ZkHandle {
     }
 
     /**
-     * Reconnects, which claims the session back from a server that has processed an old attempt to connect. Until then ZooKeeper
-     * refuses all writes, and a server older than 3.6 keeps the connection open if they are multis (ZOOKEEPER-2886).
+     * Reconnects, which claims the session back from a server that has processed an old attempt to connect. Until then
+     * ZooKeeper refuses all writes, and a server older than 3.6 keeps the connection open if they are multis
+     * (ZOOKEEPER-2886).
      */
     private void leaveConnection() {
         Servers servers = zooKeeper.servers();

@@ -48,9 +48,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     private volatile boolean closed;
     private volatile LongConsumer latenciesMs = latencyMs -> {};
 
-    /**
-     * @param name identifies the node in names of threads
-     */
+    /** @param name identifies the node in names of threads */
     public ZooKeeperSession(ZkSettings settings, String name) {
         this.settings = settings;
         this.thread = new ExecutorThread("zookeeper-session-" + name);
@@ -187,16 +185,17 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     }
 
     /**
-     * Closes the connection without ending the session, as the end of this process would: ZooKeeper keeps the session's ephemeral
-     * znodes until it expires. {@link #close} still has to follow. Blocks for a few seconds at most; any thread.
+     * Closes the connection without ending the session, as the end of this process would: ZooKeeper keeps the session's
+     * ephemeral znodes until it expires. {@link #close} still has to follow. Blocks for a few seconds at most; any
+     * thread.
      */
     public void abandon() {
         end(SessionClient::abandonSession);
     }
 
     /**
-     * Ends the session. If ZooKeeper can be reached, it removes the session's ephemeral znodes at once. Blocks for a few
-     * seconds at most.
+     * Ends the session. If ZooKeeper can be reached, it removes the session's ephemeral znodes at once. Blocks for a
+     * few seconds at most.
      */
     @Override
     public void close() {

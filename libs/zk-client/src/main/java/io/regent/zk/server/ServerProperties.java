@@ -14,8 +14,9 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * Checks and completes the security keys of a ZooKeeper server. ZooKeeper itself starts in spite of most faults in them, and then
- * refuses each client. A key that is not set is taken from its system property, as ZooKeeper does. Used once, by one thread.
+ * Checks and completes the security keys of a ZooKeeper server. ZooKeeper itself starts in spite of most faults in
+ * them, and then refuses each client. A key that is not set is taken from its system property, as ZooKeeper does. Used
+ * once, by one thread.
  */
 final class ServerProperties {
 

@@ -10,8 +10,8 @@ import org.apache.kafka.common.security.JaasUtils;
 /**
  * The TLS and SASL settings of a ZooKeeper server, in force in this JVM from {@link #install} until {@link #close}.
  *
- * <p>ZooKeeper reads them from system properties, some for each connection. So they apply to all servers in the JVM, and servers
- * that run at the same time can differ only in their logins. Thread-safe.
+ * <p>ZooKeeper reads them from system properties, some for each connection. So they apply to all servers in the JVM,
+ * and servers that run at the same time can differ only in their logins. Thread-safe.
  */
 public final class ZkServerSecurity implements AutoCloseable {
 

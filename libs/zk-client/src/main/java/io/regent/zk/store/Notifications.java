@@ -25,13 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the sequential znodes by which brokers announce changed values, and removes old ones. Only the session's thread uses it, for one
- * read at a time.
+ * Reads the sequential znodes by which brokers announce changed values, and removes old ones. Only the session's thread
+ * uses it, for one read at a time.
  */
 public final class Notifications<K> {
     private static final Logger LOG = LoggerFactory.getLogger(Notifications.class);
 
-    /** How long a notification is kept. Kafka's brokers keep it as long, and miss a change whose notification is removed before they read it. */
+    /**
+     * How long a notification is kept. Kafka's brokers keep it as long, and miss a change whose notification is removed
+     * before they read it.
+     */
     public static final long KEEP_MS = 15 * 60 * 1_000;
 
     /** The most notifications to remove at a time, so that other calls do not wait for long. */
@@ -45,7 +48,8 @@ public final class Notifications<K> {
     /**
      * @param keys the keys that new notifications name, each once, in the order of the changes
      * @param isComplete false if other keys may have changed too: a notification is gone, or cannot be read or parsed
-     * @param isNewConnection whether this is the first read of a connection, before which notifications may have been removed
+     * @param isNewConnection whether this is the first read of a connection, before which notifications may have been
+     *     removed
      */
     public record News<K>(Set<K> keys, boolean isComplete, boolean isNewConnection) {}
 
@@ -53,7 +57,9 @@ public final class Notifications<K> {
     private final List<String> parents;
     private final Decoder<K> decoder;
 
-    /** When each existing notification was first read. Its age counts from then, so the brokers' clocks need not agree. */
+    /**
+     * When each existing notification was first read. Its age counts from then, so the brokers' clocks need not agree.
+     */
     private final Map<String, Long> readAtMs = new LinkedHashMap<>();
 
     private boolean isNewConnection = true;
@@ -70,7 +76,10 @@ public final class Notifications<K> {
         this.decoder = decoder;
     }
 
-    /** Runs the reader now, after each notification and on each new connection, as {@link WatchedZnode} does. Any thread may call it. */
+    /**
+     * Runs the reader now, after each notification and on each new connection, as {@link WatchedZnode} does. Any thread
+     * may call it.
+     */
     public <T> void watch(Function<ZkHandle, CompletableFuture<T>> reader, Consumer<T> receiver) {
         watches = parents.stream()
                 .map(parent -> new WatchedZnode<>(parent, AddWatchMode.PERSISTENT, session, null, reader, receiver))
@@ -123,7 +132,10 @@ public final class Notifications<K> {
                         names -> names.stream().map(name -> parent + "/" + name).toList());
     }
 
-    /** One denied read fails its whole batch. The notifications are then read one by one, and a denied one counts as gone. */
+    /**
+     * One denied read fails its whole batch. The notifications are then read one by one, and a denied one counts as
+     * gone.
+     */
     private CompletableFuture<List<Optional<Znode>>> readPermitted(ZkHandle handle, List<String> paths) {
         return Calls.readAll(handle, paths, 1)
                 .exceptionallyCompose(thrown -> ZkFailure.of(thrown).is(Code.NOAUTH)

@@ -14,29 +14,35 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 
 /**
- * Changes a value and creates its notification in one transaction, which depends on the version that was read. So a change never
- * overwrites another one, and never lacks its notification, as it may after Kafka's two writes. Only the session's thread uses it.
+ * Changes a value and creates its notification in one transaction, which depends on the version that was read. So a
+ * change never overwrites another one, and never lacks its notification, as it may after Kafka's two writes. Only the
+ * session's thread uses it.
  *
  * @param path the value's znode, for messages
  */
 public record NotifiedWrite(ZkSession session, ZkHandle handle, String path, ZnodeLayout.Notification notification) {
-    /** How often a change is repeated after a conflict. More conflicts mean that something writes the value in a loop. */
+    /**
+     * How often a change is repeated after a conflict. More conflicts mean that something writes the value in a loop.
+     */
     private static final int MAX_CONFLICTS = 20;
 
-    /** The longest pause grows by this with each conflict, so that a broker that is far from ZooKeeper gets its turn. */
+    /**
+     * The longest pause grows by this with each conflict, so that a broker that is far from ZooKeeper gets its turn.
+     */
     private static final long BACKOFF_STEP_MS = 10;
 
     /**
      * What to write, according to one read.
      *
-     * @param alternatives transactions, of which the next is tried if one deletes a znode that has children. Without any, nothing is
-     *     written and nobody is notified
+     * @param alternatives transactions, of which the next is tried if one deletes a znode that has children. Without
+     *     any, nothing is written and nobody is notified
      */
     public record Attempt<T>(T result, List<List<Op>> alternatives) {}
 
     /**
      * @param read reads the value and decides. It is called again after each conflict
-     * @return fails with {@link TimeoutException} after too many conflicts, with {@link ZkFailure}, or as {@code read} does
+     * @return fails with {@link TimeoutException} after too many conflicts, with {@link ZkFailure}, or as {@code read}
+     *     does
      */
     public <T> CompletableFuture<T> run(Supplier<CompletableFuture<Attempt<T>>> read) {
         return run(read, 0);

@@ -26,10 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Values that every broker may change, and of which every broker keeps a copy. Apache Kafka's brokers and tools use the same znodes.
+ * Values that every broker may change, and of which every broker keeps a copy. Apache Kafka's brokers and tools use the
+ * same znodes.
  *
- * <p>While ZooKeeper cannot be read, the listener keeps what it has. The store is thread-safe. Its tasks run on the session's thread,
- * and each begins when the one before has ended, so the listener never gets an older value after a newer one.
+ * <p>While ZooKeeper cannot be read, the listener keeps what it has. The store is thread-safe. Its tasks run on the
+ * session's thread, and each begins when the one before has ended, so the listener never gets an older value after a
+ * newer one.
  */
 public final class SharedStore<K, V> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedStore.class);
@@ -39,10 +41,15 @@ public final class SharedStore<K, V> implements AutoCloseable {
 
     /** Keeps the copy. It is called on the session's thread. */
     public interface Listener<K, V> {
-        /** Gets the current values of these keys, which are empty where a key has none. Some values may be unchanged. */
+        /**
+         * Gets the current values of these keys, which are empty where a key has none. Some values may be unchanged.
+         */
         void changed(Map<K, Optional<V>> values);
 
-        /** A value exists but cannot be read. It is read again periodically, and reported by {@link #changed} once that succeeds. */
+        /**
+         * A value exists but cannot be read. It is read again periodically, and reported by {@link #changed} once that
+         * succeeds.
+         */
         void unreadable(K key, String problem);
     }
 
@@ -102,11 +109,12 @@ public final class SharedStore<K, V> implements AutoCloseable {
     /**
      * Changes values, each key on its own. When the future completes, the listener has the new values.
      *
-     * @param changes called once on the session's thread, when the listener has all earlier changes. Each function gets the stored
-     *     value and returns the new one. It is called again after a conflict or a lost reply, and so may get its own result.
-     * @return the failures by key, such as what a function threw. The future fails, with an exception that is not wrapped,
-     *     if the store cannot be reached or is closed. After a
-     *     {@link TimeoutException} a change may have taken effect.
+     * @param changes called once on the session's thread, when the listener has all earlier changes. Each function gets
+     *     the stored value and returns the new one. It is called again after a conflict or a lost reply, and so may get
+     *     its own result.
+     * @return the failures by key, such as what a function threw. The future fails, with an exception that is not
+     *     wrapped, if the store cannot be reached or is closed. After a {@link TimeoutException} a change may have
+     *     taken effect.
      */
     @SuppressWarnings("CollectionUndefinedEquality") // The futures are compared by identity.
     public CompletableFuture<Map<K, ApiException>> update(Supplier<Map<K, UnaryOperator<Optional<V>>>> changes) {

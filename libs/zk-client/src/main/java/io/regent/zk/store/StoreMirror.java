@@ -20,12 +20,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.KeeperException.Code;
 
-/** Reads the znodes of a {@link SharedStore}, and keeps its listener up to date. Only the session's thread uses it, for one task at a time. */
+/**
+ * Reads the znodes of a {@link SharedStore}, and keeps its listener up to date. Only the session's thread uses it, for
+ * one task at a time.
+ */
 final class StoreMirror<K, V> {
     /** The version of a znode that does not exist. */
     static final int ABSENT = -1;
 
-    /** With the default of {@code zookeeper.max.in.flight.requests}, this gives half of the calls at which a server throttles. */
+    /**
+     * With the default of {@code zookeeper.max.in.flight.requests}, this gives half of the calls at which a server
+     * throttles.
+     */
     private static final int CALLS_PER_REQUEST_IN_FLIGHT = 50;
 
     record Stored<V>(Optional<V> value, int version) {}
@@ -73,13 +79,19 @@ final class StoreMirror<K, V> {
                 .thenCompose(known -> catchUp(handle));
     }
 
-    /** Repeats what has failed, and removes old notifications. Unreadable znodes are read again, since a repair by hand has no notification. */
+    /**
+     * Repeats what has failed, and removes old notifications. Unreadable znodes are read again, since a repair by hand
+     * has no notification.
+     */
     CompletableFuture<Void> keepHouse(ZkHandle handle) {
         return (isCurrent && unreadable.isEmpty() ? CompletableFuture.<Void>completedFuture(null) : catchUp(handle))
                 .thenRun(() -> notifications.removeOld(handle));
     }
 
-    /** Gives the listener all changes that were made before this call. It reads everything if a change may have been missed. */
+    /**
+     * Gives the listener all changes that were made before this call. It reads everything if a change may have been
+     * missed.
+     */
     CompletableFuture<Void> catchUp(ZkHandle handle) {
         boolean wasCurrent = isCurrent;
         isCurrent = false;
@@ -136,8 +148,8 @@ final class StoreMirror<K, V> {
     }
 
     /**
-     * Returns empty, and tells the listener, if the znode cannot be parsed or its ACL forbids the read. Each value has a call of its own,
-     * since one value may fill a response.
+     * Returns empty, and tells the listener, if the znode cannot be parsed or its ACL forbids the read. Each value has
+     * a call of its own, since one value may fill a response.
      */
     CompletableFuture<Optional<Stored<V>>> read(ZkHandle handle, K key) {
         // Unlike read, readAll treats a path that ZooKeeper does not allow as a missing znode.

@@ -27,11 +27,17 @@ import org.apache.zookeeper.common.PathUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One {@link SharedStore#update}, which continues where it was when the connection is lost. Only the session's thread uses it. */
+/**
+ * One {@link SharedStore#update}, which continues where it was when the connection is lost. Only the session's thread
+ * uses it.
+ */
 final class StoreUpdate<K, V> {
     private static final Logger LOG = LoggerFactory.getLogger(StoreUpdate.class);
 
-    /** A server closes the connection at a request that exceeds {@code jute.maxbuffer}. The margin is for headers and ACLs. */
+    /**
+     * A server closes the connection at a request that exceeds {@code jute.maxbuffer}. The margin is for headers and
+     * ACLs.
+     */
     private static final int MAX_WRITE_BYTES = Integer.getInteger("jute.maxbuffer", 0xfffff) - 4_096;
 
     private final ZkSession session;
@@ -54,7 +60,10 @@ final class StoreUpdate<K, V> {
         this.changes = changes;
     }
 
-    /** Makes the pending changes, and returns the failures by key. It fails with a lost connection if some changes remain pending. */
+    /**
+     * Makes the pending changes, and returns the failures by key. It fails with a lost connection if some changes
+     * remain pending.
+     */
     CompletableFuture<Map<K, ApiException>> attempt(ZkHandle handle) {
         Map<K, Optional<V>> settled = new HashMap<>();
         return mirror.catchUp(handle)
@@ -131,7 +140,10 @@ final class StoreUpdate<K, V> {
         failures.put(key, new ApiException(cause));
     }
 
-    /** Fails the pending changes, and returns all failures. It throws the cause if no attempt has come as far as to know the keys. */
+    /**
+     * Fails the pending changes, and returns all failures. It throws the cause if no attempt has come as far as to know
+     * the keys.
+     */
     Map<K, ApiException> giveUp(TimeoutException cause) {
         if (pending == null) {
             throw cause;

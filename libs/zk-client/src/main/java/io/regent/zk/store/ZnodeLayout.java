@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Where the values of a {@link SharedStore} and the notifications of their changes are in ZooKeeper, and their formats. Stateless. */
+/**
+ * Where the values of a {@link SharedStore} and the notifications of their changes are in ZooKeeper, and their formats.
+ * Stateless.
+ */
 public interface ZnodeLayout<K, V> {
     /** @param sequencePath the path to create; ZooKeeper appends the sequence number */
     @SuppressWarnings("ArrayRecordComponent")

@@ -15,8 +15,8 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.OpCode;
 
 /**
- * A proxy between a client and ZooKeeper that can lose a reply: the request takes effect, but the connection breaks before its
- * reply arrives.
+ * A proxy between a client and ZooKeeper that can lose a reply: the request takes effect, but the connection breaks
+ * before its reply arrives.
  */
 public final class LossyProxy implements AutoCloseable {
 
@@ -60,8 +60,8 @@ public final class LossyProxy implements AutoCloseable {
     }
 
     /**
-     * Makes the server reply "unimplemented" to requests that came with ZooKeeper 3.6, as an older one does, or lets it answer them
-     * again.
+     * Makes the server reply "unimplemented" to requests that came with ZooKeeper 3.6, as an older one does, or lets it
+     * answer them again.
      */
     public void pretendOld(boolean yes) {
         old = yes;

@@ -149,7 +149,10 @@ class SessionKeeperTest {
         assertKept();
     }
 
-    /** The first such request shows that a server is old, and costs the connection. Returns when the session is connected. */
+    /**
+     * The first such request shows that a server is old, and costs the connection. Returns when the session is
+     * connected.
+     */
     private String watchTree(List<String> events) {
         states.clear();
         String outcome = outcome(watch(AddWatchMode.PERSISTENT_RECURSIVE, events));

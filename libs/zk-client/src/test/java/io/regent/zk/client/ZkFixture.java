@@ -27,8 +27,8 @@ import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.util.ServiceUtils;
 
 /**
- * A real ZooKeeper for a test, with a client to read and write znodes, and sessions that end with the test. All tests share one
- * server, each with its own chroot, since starting a server takes longer than most tests.
+ * A real ZooKeeper for a test, with a client to read and write znodes, and sessions that end with the test. All tests
+ * share one server, each with its own chroot, since starting a server takes longer than most tests.
  */
 public final class ZkFixture implements AutoCloseable {
 

@@ -15,8 +15,8 @@ import java.util.Locale;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures the brokers' own copy of Logback, which loads this class as a service. That copy decides which lines reach the
- * {@link TestLog}, so the kit is quiet with any provider and changes no level of the test's.
+ * Configures the brokers' own copy of Logback, which loads this class as a service. That copy decides which lines reach
+ * the {@link TestLog}, so the kit is quiet with any provider and changes no level of the test's.
  */
 public final class BrokerLog extends ContextAwareBase implements Configurator {
     /** The system property with the level. */

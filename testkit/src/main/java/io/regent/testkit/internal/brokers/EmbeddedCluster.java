@@ -129,7 +129,10 @@ public final class EmbeddedCluster implements RunningCluster {
         awaitAll("all brokers to know the topics", broker -> partitions.stream().allMatch(broker::knowsLeaderOf));
     }
 
-    /** The cluster's own ZooKeeper stays without TLS and a login: its server takes both only from settings of the whole JVM. */
+    /**
+     * The cluster's own ZooKeeper stays without TLS and a login: its server takes both only from settings of the whole
+     * JVM.
+     */
     private LocalSecurity secure(Set<String> names, Map<String, String> properties) {
         ScramProvider.install();
         try (LocalUsers users = new LocalUsers(zookeeperConnect, ZkSecurity.of(properties))) {

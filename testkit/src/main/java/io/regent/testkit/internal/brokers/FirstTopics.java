@@ -18,8 +18,8 @@ final class FirstTopics {
     private FirstTopics() {}
 
     /**
-     * Returns the new partitions, when the controller has responded: it waits until each has a leader. A topic that exists, as it may in
-     * a given ZooKeeper, stays as it is.
+     * Returns the new partitions, when the controller has responded: it waits until each has a leader. A topic that
+     * exists, as it may in a given ZooKeeper, stays as it is.
      *
      * @throws IllegalArgumentException if the brokers refuse a topic
      */

@@ -20,8 +20,9 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 /**
  * Offers the SCRAM of the brokers' libraries to the brokers, and to nobody else.
  *
- * <p>Kafka registers its SCRAM with the JVM under fixed names, and only the first copy of Kafka to do so succeeds. The brokers and
- * the test each have a copy, and one copy's SCRAM does not understand the other's callbacks. So the fixed names are left to the test.
+ * <p>Kafka registers its SCRAM with the JVM under fixed names, and only the first copy of Kafka to do so succeeds. The
+ * brokers and the test each have a copy, and one copy's SCRAM does not understand the other's callbacks. So the fixed
+ * names are left to the test.
  */
 final class ScramProvider extends Provider {
 

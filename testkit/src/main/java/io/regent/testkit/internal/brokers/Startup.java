@@ -3,7 +3,10 @@ package io.regent.testkit.internal.brokers;
 import java.util.List;
 import java.util.Map;
 
-/** What libraries find in the JVM while brokers start: system properties and a class loader. Otherwise these belong to the test. */
+/**
+ * What libraries find in the JVM while brokers start: system properties and a class loader. Otherwise these belong to
+ * the test.
+ */
 final class Startup {
     private static final Map<String, String> PROPERTIES = Map.of(
             // It gains milliseconds at a failover, and keeps the processors busy for seconds after the start.

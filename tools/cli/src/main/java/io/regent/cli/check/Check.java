@@ -59,8 +59,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.network.ListenerName;
 
 /**
- * Reads what a starting node would read, in the same order, and collects the findings. A step that fails is a finding, and so are the
- * checks that it prevents. ZooKeeper is reached over a {@link ReadOnlySession}. Used once, by one thread.
+ * Reads what a starting node would read, in the same order, and collects the findings. A step that fails is a finding,
+ * and so are the checks that it prevents. ZooKeeper is reached over a {@link ReadOnlySession}. Used once, by one
+ * thread.
  */
 final class Check {
     private static final String OF_IMAGE =
@@ -305,7 +306,10 @@ final class Check {
         }
     }
 
-    /** Runs the questions with this node's stores and login for the listener. If those cannot be used, that is a finding. */
+    /**
+     * Runs the questions with this node's stores and login for the listener. If those cannot be used, that is a
+     * finding.
+     */
     private void askBrokers(ListenerName listener, BiConsumer<Connector, NettyTransport> questions) {
         LinkSettings link = LocalControllerNode.linkSettings(config, nodeId, Optional.empty());
         try (OutgoingSecurity security = OutgoingSecurity.of(current, listener)) {

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Says how long writes would wait after the loss of a host with a broker and a ZooKeeper server, and what a shorter wait costs. Pure. */
+/**
+ * Says how long writes would wait after the loss of a host with a broker and a ZooKeeper server, and what a shorter
+ * wait costs. Pure.
+ */
 final class HostLossChecks {
     private static final String CODE = "host-loss";
     private static final String KEY = "zookeeper.connect";
@@ -29,7 +32,9 @@ final class HostLossChecks {
      */
     record Detection(long ms, boolean bySession) {
 
-        /** A new leader of ZooKeeper starts the timeouts of all sessions again. Heartbeats time out during its election. */
+        /**
+         * A new leader of ZooKeeper starts the timeouts of all sessions again. Heartbeats time out during its election.
+         */
         long afterOutageMs(long outageMs) {
             return bySession ? outageMs + ms : Math.max(outageMs, ms);
         }

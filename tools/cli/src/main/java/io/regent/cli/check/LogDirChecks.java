@@ -20,8 +20,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.config.ServerLogConfigs;
 
 /**
- * Says whether a broker could open its log directories. Another broker may be running on them, so this writes nothing, takes no
- * lock and opens no segment, and files may vanish meanwhile.
+ * Says whether a broker could open its log directories. Another broker may be running on them, so this writes nothing,
+ * takes no lock and opens no segment, and files may vanish meanwhile.
  */
 final class LogDirChecks {
 

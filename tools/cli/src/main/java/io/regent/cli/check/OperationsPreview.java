@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a term does after its first step: the stored plan, maintenance and healing. Apache Kafka's controller ignores all three, so they
- * may have waited for a long time. Pure.
+ * What a term does after its first step: the stored plan, maintenance and healing. Apache Kafka's controller ignores
+ * all three, so they may have waited for a long time. Pure.
  *
  * @param unsettled the moves that the open plan has left
  * @param heals whether healing is enabled on the checked node

@@ -22,7 +22,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Whether the brokers would let this node, as the controller, read the ends of their logs and the space on their disks. */
+/**
+ * Whether the brokers would let this node, as the controller, read the ends of their logs and the space on their disks.
+ */
 final class RightsChecks {
     private RightsChecks() {}
 

@@ -47,8 +47,8 @@ record ServerReport(String name, String status, Optional<EnsembleTimes> times, O
     }
 
     /**
-     * The addresses of the preferred IP version, since a host with both is one server. A name without addresses stays unresolved,
-     * and its query fails.
+     * The addresses of the preferred IP version, since a host with both is one server. A name without addresses stays
+     * unresolved, and its query fails.
      */
     private static List<InetSocketAddress> addressesOf(InetSocketAddress given, HostResolver resolver) {
         List<InetAddress> all = resolver.resolve(given.getHostString())

@@ -21,7 +21,10 @@ import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 
-/** Compares the settings by which this node would decide as the controller, or create internal topics, with those of the brokers. Pure. */
+/**
+ * Compares the settings by which this node would decide as the controller, or create internal topics, with those of the
+ * brokers. Pure.
+ */
 final class SettingChecks {
 
     private static final String UNSET = "unset";
@@ -55,7 +58,10 @@ final class SettingChecks {
             new Setting(
                     ReplicationConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS_CONFIG, "how often leaders move back"));
 
-    /** A node of any role creates such a topic, and Kafka's brokers cannot coordinate with another number of partitions than their own. */
+    /**
+     * A node of any role creates such a topic, and Kafka's brokers cannot coordinate with another number of partitions
+     * than their own.
+     */
     private static final SortedMap<String, String> PARTITION_KEYS = new TreeMap<>(Map.of(
             Topic.GROUP_METADATA_TOPIC_NAME, GroupCoordinatorConfig.OFFSETS_TOPIC_PARTITIONS_CONFIG,
             Topic.TRANSACTION_STATE_TOPIC_NAME, TransactionLogConfigs.TRANSACTIONS_TOPIC_PARTITIONS_CONFIG));

@@ -113,7 +113,10 @@ final class TakeoverPreview {
         return findings;
     }
 
-    /** An election among several replicas ends only in a later step, when the brokers have reported the ends of their logs. */
+    /**
+     * An election among several replicas ends only in a later step, when the brokers have reported the ends of their
+     * logs.
+     */
     private static Optional<Finding> elections(Decision decision) {
         ClusterImage image = decision.image();
         List<PartitionId> compared = image.comparisons().partitions();

@@ -37,8 +37,8 @@ import org.apache.zookeeper.data.Id;
 /**
  * Whether a node could write what it has to, judged by ACLs, since trying would change ZooKeeper.
  *
- * <p>Servers before 3.7 do not tell a client its identities. But a secured cluster lets only its brokers read {@code /config/users}, so
- * a session that can read it has one of the identities in that ACL.
+ * <p>Servers before 3.7 do not tell a client its identities. But a secured cluster lets only its brokers read
+ * {@code /config/users}, so a session that can read it has one of the identities in that ACL.
  *
  * @param acls of those {@link #NEEDED} znodes that exist; an empty list if the session may not even read the ACL
  * @param proven the session has at least one of these identities; empty if nothing is known
@@ -71,8 +71,8 @@ record ZooKeeperRights(SortedMap<String, List<ACL>> acls, Set<Id> proven, boolea
     /**
      * Blocks.
      *
-     * @param isSetAclGiven whether the node sets {@code zookeeper.set.acl}. If not, a node with an identity protects its
-     *     znodes exactly if the cluster protects {@code /brokers/ids}
+     * @param isSetAclGiven whether the node sets {@code zookeeper.set.acl}. If not, a node with an identity protects
+     *     its znodes exactly if the cluster protects {@code /brokers/ids}
      * @throws StartupException if ZooKeeper does not respond
      */
     static ZooKeeperRights read(ReadOnlySession session, boolean isSetAclGiven) {

@@ -26,8 +26,9 @@ import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsResponse;
 
 /**
- * Requests to one particular broker for what its metadata does not tell. Commands can do without these details: a result is empty if the
- * user lacks the right, or the broker does not respond in time. Each request has its own connection, so one that hangs delays no other.
+ * Requests to one particular broker for what its metadata does not tell. Commands can do without these details: a
+ * result is empty if the user lacks the right, or the broker does not respond in time. Each request has its own
+ * connection, so one that hangs delays no other.
  *
  * <p>Any thread.
  */

@@ -15,7 +15,10 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Manages users by requests to brokers. Each mechanism has its own request, since Kafka may refuse one that names a user twice. */
+/**
+ * Manages users by requests to brokers. Each mechanism has its own request, since Kafka may refuse one that names a
+ * user twice.
+ */
 record BrokerUsers(ClusterClient cluster) implements Users {
 
     @Override

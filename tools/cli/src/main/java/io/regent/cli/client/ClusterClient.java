@@ -96,7 +96,10 @@ public final class ClusterClient implements AutoCloseable {
         return contact;
     }
 
-    /** The settings of a client: these defaults, then those of {@code --command-config}. The caller adds what the command depends on. */
+    /**
+     * The settings of a client: these defaults, then those of {@code --command-config}. The caller adds what the
+     * command depends on.
+     */
     Map<String, Object> config(Map<String, ?> defaults) {
         Map<String, Object> config = new HashMap<>(defaults);
         config.put(CommonClientConfigs.CLIENT_ID_CONFIG, "regent");
@@ -209,7 +212,10 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    /** Starts a request for offsets. The result lacks the partitions that have no leader, or whose leader does not respond. */
+    /**
+     * Starts a request for offsets. The result lacks the partitions that have no leader, or whose leader does not
+     * respond.
+     */
     Supplier<Map<TopicPartition, Long>> offsets(Collection<TopicMetadata> topics, OffsetSpec which) {
         Map<TopicPartition, OffsetSpec> led = topics.stream()
                 .flatMap(topic -> topic.partitionMetadata().stream())

@@ -27,8 +27,9 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * A connection to the first broker that has responded. Kafka's clients retry a refused connection, an unknown host and a listener of
- * another protocol in silence until their timeout; this reports them at once. It also starts faster than an admin client.
+ * A connection to the first broker that has responded. Kafka's clients retry a refused connection, an unknown host and
+ * a listener of another protocol in silence until their timeout; this reports them at once. It also starts faster than
+ * an admin client.
  *
  * <p>One thread.
  *
@@ -126,8 +127,8 @@ record Contact(String address, BrokerProbe probe, List<Node> brokers) implements
     }
 
     /**
-     * The value of a numeric setting, by topic. It lacks the topics whose settings the user may not read, and is empty if the broker
-     * does not respond, as while it cannot reach ZooKeeper. Afterwards the contact can only be closed.
+     * The value of a numeric setting, by topic. It lacks the topics whose settings the user may not read, and is empty
+     * if the broker does not respond, as while it cannot reach ZooKeeper. Afterwards the contact can only be closed.
      */
     Map<String, Integer> setting(String key, List<String> topics) {
         return Background.start(() -> readSetting(key, topics))

@@ -17,7 +17,10 @@ import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
  */
 record DiskFailure(int broker, List<String> paths, long offlineReplicas) {
 
-    /** @param directories empty if unknown. Only then do offline replicas decide, since a broker that is shutting down has them too */
+    /**
+     * @param directories empty if unknown. Only then do offline replicas decide, since a broker that is shutting down
+     *     has them too
+     */
     static Optional<DiskFailure> of(int broker, Map<String, Errors> directories, List<PartitionMetadata> partitions) {
         List<String> failed = Maps.filterValues(directories, Errors.KAFKA_STORAGE_ERROR::equals).keySet().stream()
                 .sorted()

@@ -23,7 +23,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code regent replicas elect}. Unlike its siblings it is an ordinary client, and needs neither ZooKeeper nor Regent's controller. */
+/**
+ * {@code regent replicas elect}. Unlike its siblings it is an ordinary client, and needs neither ZooKeeper nor Regent's
+ * controller.
+ */
 @Command(
         name = "elect",
         description = {
@@ -163,7 +166,10 @@ public final class ElectCommand implements Callable<Integer> {
                 loss.flatMap(UncleanLoss::lostAtLeast));
     }
 
-    /** Holds the planned elections, waits until the brokers know their results, and returns the leaders of the affected topics. */
+    /**
+     * Holds the planned elections, waits until the brokers know their results, and returns the leaders of the affected
+     * topics.
+     */
     private Map<TopicPartition, Integer> elect(
             ClusterClient cluster,
             ElectionType type,

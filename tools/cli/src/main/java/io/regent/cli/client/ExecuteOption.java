@@ -2,7 +2,10 @@ package io.regent.cli.client;
 
 import picocli.CommandLine.Option;
 
-/** {@code --execute} of the commands that otherwise only show what they would do. Filled by the command line; one thread. */
+/**
+ * {@code --execute} of the commands that otherwise only show what they would do. Filled by the command line; one
+ * thread.
+ */
 final class ExecuteOption {
     /** The last line of a preview. */
     static final String HINT = "Nothing was changed. To make these changes, repeat the command with --execute.";

@@ -88,8 +88,8 @@ record GroupReport(GroupOutline group, int coordinator, List<Progress> partition
     }
 
     /**
-     * The records in the partitions without a commit; empty if that is unknown. They are not added to the lag, since the consumers' own
-     * {@code auto.offset.reset} decides whether they will be read.
+     * The records in the partitions without a commit; empty if that is unknown. They are not added to the lag, since
+     * the consumers' own {@code auto.offset.reset} decides whether they will be read.
      */
     Optional<Long> uncommitted() {
         return partitions.stream()

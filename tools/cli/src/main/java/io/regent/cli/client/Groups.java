@@ -29,7 +29,10 @@ import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
-/** Reads consumer groups with their lag. The number of requests depends on the brokers and groups, not on the partitions. Stateless. */
+/**
+ * Reads consumer groups with their lag. The number of requests depends on the brokers and groups, not on the
+ * partitions. Stateless.
+ */
 final class Groups {
     /** The protocol types of groups that commit offsets. One that never had a member has none. */
     private static final Set<String> READERS = Set.of("", "consumer", "streams");
@@ -43,7 +46,8 @@ final class Groups {
     /**
      * @param names none for all groups
      * @param warnings receives a message if groups may be missing
-     * @throws CommandFailure with the nearest name, if one of the groups does not exist; or if the user may not describe it
+     * @throws CommandFailure with the nearest name, if one of the groups does not exist; or if the user may not
+     *     describe it
      */
     static List<GroupReport> read(ClusterClient cluster, List<String> names, Consumer<String> warnings) {
         List<TopicMetadata> topics = cluster.topics();
@@ -105,8 +109,8 @@ final class Groups {
     }
 
     /**
-     * Checks that unlisted groups are really absent, since brokers do not list those that the user may not describe. Any broker denies
-     * their description, even if it is not their coordinator.
+     * Checks that unlisted groups are really absent, since brokers do not list those that the user may not describe.
+     * Any broker denies their description, even if it is not their coordinator.
      */
     private static void requireVisible(ClusterClient cluster, List<String> unlisted) {
         if (unlisted.isEmpty()) {
@@ -140,7 +144,9 @@ final class Groups {
                 .toList();
     }
 
-    /** Asks all brokers, since looking up the coordinator of an unknown group makes them create the topic of offsets. */
+    /**
+     * Asks all brokers, since looking up the coordinator of an unknown group makes them create the topic of offsets.
+     */
     private static Map<String, Located> describe(
             ClusterClient cluster, Set<String> names, List<TopicMetadata> topics, Consumer<String> warnings) {
         Map<String, Integer> sizes = topics.stream()

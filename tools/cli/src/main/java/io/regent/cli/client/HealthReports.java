@@ -15,8 +15,9 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The {@link HealthReport}s of several brokers, which are requested in the background. Each has a connection of its own, since a broker
- * with a stalled disk may answer nothing else. A broker that does not respond in time has no report. Any thread.
+ * The {@link HealthReport}s of several brokers, which are requested in the background. Each has a connection of its
+ * own, since a broker with a stalled disk may answer nothing else. A broker that does not respond in time has no
+ * report. Any thread.
  */
 record HealthReports(List<CompletableFuture<HealthReport>> pending) {
     static HealthReports request(Collection<String> addresses, ClientSettings settings, Duration timeout) {

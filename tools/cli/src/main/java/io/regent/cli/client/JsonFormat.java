@@ -24,8 +24,8 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
 /**
- * Records as one JSON object per line, in both directions and without loss. Bytes that are not UTF-8 stand in a field whose name ends
- * with {@code Base64}. Stateless.
+ * Records as one JSON object per line, in both directions and without loss. Bytes that are not UTF-8 stand in a field
+ * whose name ends with {@code Base64}. Stateless.
  */
 final class JsonFormat {
     private static final String KEY = "key";

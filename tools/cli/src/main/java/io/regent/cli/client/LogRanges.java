@@ -17,8 +17,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 
 /**
- * The offsets that some partitions have. The ends are read before any search by time, so a record that arrives in between never counts as
- * older than that time.
+ * The offsets that some partitions have. The ends are read before any search by time, so a record that arrives in
+ * between never counts as older than that time.
  *
  * @param search finds the first offset at or after a time, for the partitions that have one
  */

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a command has done to each of several topics, groups or users. One failure does not hide the other results. One thread. */
+/**
+ * What a command has done to each of several topics, groups or users. One failure does not hide the other results. One
+ * thread.
+ */
 final class Outcomes {
     private final List<String> lines = new ArrayList<>();
     private final List<Map<String, Object>> documents = new ArrayList<>();

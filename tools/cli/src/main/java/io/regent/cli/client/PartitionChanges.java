@@ -16,14 +16,20 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a command would do, or has done, to each of several partitions. One failure does not hide the other results. One thread. */
+/**
+ * What a command would do, or has done, to each of several partitions. One failure does not hide the other results. One
+ * thread.
+ */
 final class PartitionChanges {
     private static final String STATUS = "status";
 
     private final Map<TopicPartition, Map<String, Object>> rows = new TreeMap<>(Selection.BY_NAME);
     private final Map<TopicPartition, String> errors = new TreeMap<>(Selection.BY_NAME);
 
-    /** @param facts the fields of the JSON object, which are also the columns of the table. All partitions have the same ones */
+    /**
+     * @param facts the fields of the JSON object, which are also the columns of the table. All partitions have the same
+     *     ones
+     */
     void add(TopicPartition partition, boolean isNeeded, ImmutableMap<String, ?> facts) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("topic", partition.topic());

@@ -30,7 +30,8 @@ record PartitionHealth(
     /**
      * The brokers that count as leaders and as members of an ISR. A dead one may stay either until its session ends.
      *
-     * @param uncapped those that require {@code min.insync.replicas} even of a partition with fewer replicas, as Kafka does before 3.7
+     * @param uncapped those that require {@code min.insync.replicas} even of a partition with fewer replicas, as Kafka
+     *     does before 3.7
      */
     record Serving(Set<Integer> brokers, Set<Integer> uncapped) {
         boolean isOnline(PartitionMetadata partition, int replica) {
@@ -57,7 +58,8 @@ record PartitionHealth(
     }
 
     /**
-     * @param minIsr the setting at the leader, if it is known. It is needed only for the partitions that may refuse writes
+     * @param minIsr the setting at the leader, if it is known. It is needed only for the partitions that may refuse
+     *     writes
      * @param adding the replicas that reassignments are adding. While they are online, they do not count as missing
      */
     static PartitionHealth of(

@@ -16,7 +16,10 @@ import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Reads a password from a prompt, standard input or a file. No option takes it, since other users can read a process's arguments. */
+/**
+ * Reads a password from a prompt, standard input or a file. No option takes it, since other users can read a process's
+ * arguments.
+ */
 final class PasswordOption {
 
     /** Longer input is the wrong file. */

@@ -279,7 +279,10 @@ public final class ProduceCommand implements Callable<Integer> {
                 () -> new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()));
     }
 
-    /** Runs on a thread of its own, so that a failure ends the command while the input is silent. Returns whether all input was read. */
+    /**
+     * Runs on a thread of its own, so that a failure ends the command while the input is silent. Returns whether all
+     * input was read.
+     */
     private boolean send(Message.Parser parser, Producer<byte[], byte[]> producer, Deliveries deliveries)
             throws IOException {
         LineReader lines = new LineReader(in, MAX_LINE_BYTES, raw);

@@ -12,7 +12,10 @@ import io.netty.channel.unix.FileDescriptor;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.CompletableFuture;
 
-/** Notices that the reader of a pipe has gone, without writing to it. The JDK cannot poll standard output, but Netty's epoll can. */
+/**
+ * Notices that the reader of a pipe has gone, without writing to it. The JDK cannot poll standard output, but Netty's
+ * epoll can.
+ */
 final class ReaderWatch implements EpollIoHandle {
     private static final int STANDARD_OUTPUT = 1;
 

@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Where {@code consume} prints. It has no buffer, so that a record counts as printed exactly when its line has left the process.
+ * Where {@code consume} prints. It has no buffer, so that a record counts as printed exactly when its line has left the
+ * process.
  *
  * <p>One thread prints; any thread may stop or close it. Closing also ends a write that is blocked.
  */
@@ -76,7 +77,9 @@ final class RecordOutput implements AutoCloseable {
         return !isStopped && channel.isOpen();
     }
 
-    /** @throws CommandFailure if a write has failed for another reason than the end of the reader, such as a full disk */
+    /**
+     * @throws CommandFailure if a write has failed for another reason than the end of the reader, such as a full disk
+     */
     void requireNoFailure() {
         if (failure.isPresent()) {
             throw new CommandFailure(

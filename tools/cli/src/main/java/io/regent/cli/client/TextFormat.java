@@ -26,8 +26,9 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
 /**
- * Records as lines of text, in both directions: the headers, the key and the value, with a separator after the first two. Headers are
- * {@code name=value} with commas between them, and percent-encoded. An empty key stands for none. Keys and values are not encoded.
+ * Records as lines of text, in both directions: the headers, the key and the value, with a separator after the first
+ * two. Headers are {@code name=value} with commas between them, and percent-encoded. An empty key stands for none. Keys
+ * and values are not encoded.
  *
  * <p>Immutable.
  */

@@ -27,7 +27,9 @@ import picocli.CommandLine.Parameters;
 /** {@code regent topic create}. */
 @Command(name = "create", description = "Create topics, and wait until they can be used.")
 final class TopicCreateCommand implements Callable<Integer> {
-    /** Finds the number of usable brokers in a refusal. Metadata also lists drained brokers and controller-only nodes. */
+    /**
+     * Finds the number of usable brokers in a refusal. Metadata also lists drained brokers and controller-only nodes.
+     */
     private static final Pattern USABLE_BROKERS = Pattern.compile("(?:available brokers: |only )([1-9]\\d*)");
 
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "The topics.")

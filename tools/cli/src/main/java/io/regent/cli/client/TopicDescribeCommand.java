@@ -69,7 +69,9 @@ final class TopicDescribeCommand implements Runnable {
         return TopicSettings.resource(topic.topic());
     }
 
-    /** A user may have the right to describe a topic, but not its settings; and brokers need ZooKeeper only for those. */
+    /**
+     * A user may have the right to describe a topic, but not its settings; and brokers need ZooKeeper only for those.
+     */
     private Optional<Config> awaitSettings(ClusterClient cluster, TopicMetadata topic, KafkaFuture<Config> settings) {
         try {
             return Optional.of(cluster.await(settings, "read the settings of topic " + topic.topic()));

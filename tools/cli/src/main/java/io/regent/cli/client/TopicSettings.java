@@ -55,7 +55,9 @@ final class TopicSettings {
         }
     }
 
-    /** Adds the unit to a large time or size. The largest long, which stands for "never", has too many digits to match. */
+    /**
+     * Adds the unit to a large time or size. The largest long, which stands for "never", has too many digits to match.
+     */
     static String readable(ConfigEntry entry) {
         String value = Objects.requireNonNullElse(entry.value(), "");
         if (value.matches("\\d{4,18}") && entry.name().endsWith(".ms")) {

@@ -11,7 +11,10 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Follows a topic's metadata for a consumer, which by itself ignores both added partitions and the topic's deletion. One thread. */
+/**
+ * Follows a topic's metadata for a consumer, which by itself ignores both added partitions and the topic's deletion.
+ * One thread.
+ */
 final class TopicWatch {
     /** The time between two checks, and the age at which the consumer should refresh its metadata. */
     static final Duration INTERVAL = Duration.ofSeconds(1);

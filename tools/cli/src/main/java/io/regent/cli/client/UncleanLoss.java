@@ -18,8 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 
 /**
- * What an unclean election would cost a partition. Only the offline replicas know where the log ended, so the amount has only a lower
- * bound. Immutable.
+ * What an unclean election would cost a partition. Only the offline replicas know where the log ended, so the amount
+ * has only a lower bound. Immutable.
  *
  * @param candidate the first live replica, which every controller elects unless it knows a better one
  * @param logEnds of the live replicas that have responded, by broker id
@@ -83,7 +83,10 @@ record UncleanLoss(TopicPartition partition, int candidate, Map<Integer, Long> l
         return Optional.ofNullable(logEnds.get(candidate));
     }
 
-    /** How many further offsets a group has read or another replica holds. Empty without such evidence, which does not mean no loss. */
+    /**
+     * How many further offsets a group has read or another replica holds. Empty without such evidence, which does not
+     * mean no loss.
+     */
     Optional<Long> lostAtLeast() {
         return lostFrom()
                 .map(from -> Math.max(consumed, Collections.max(logEnds.values())) - from)

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** The SCRAM users of a cluster. Each method blocks for a bounded time, and fails with a message for the user. One thread. */
+/**
+ * The SCRAM users of a cluster. Each method blocks for a bounded time, and fails with a message for the user. One
+ * thread.
+ */
 interface Users extends AutoCloseable {
 
     /** @param iterations empty if the stored credential cannot be parsed */

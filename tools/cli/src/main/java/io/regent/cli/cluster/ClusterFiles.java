@@ -46,8 +46,8 @@ public record ClusterFiles(Path directory) {
     private static final Pattern NODE_DIRECTORY = Pattern.compile("broker-\\d{1,9}|zookeeper(-[1-9]\\d?)?");
 
     /**
-     * @throws CommandFailure when a new cluster's path has a comma, which brokers take for a separator of two directories. An
-     *     existing cluster with such a path keeps working: its only broker uses both directories
+     * @throws CommandFailure when a new cluster's path has a comma, which brokers take for a separator of two
+     *     directories. An existing cluster with such a path keeps working: its only broker uses both directories
      */
     public ClusterFiles {
         directory = directory.toAbsolutePath().normalize();
@@ -92,8 +92,8 @@ public record ClusterFiles(Path directory) {
     }
 
     /**
-     * The defaults of a broker with this properties file; none unless it belongs to a local cluster. They are not written to the file,
-     * so they also hold in clusters that older versions created.
+     * The defaults of a broker with this properties file; none unless it belongs to a local cluster. They are not
+     * written to the file, so they also hold in clusters that older versions created.
      */
     public static Map<String, String> defaultsFor(Path properties) {
         Path node = properties.toAbsolutePath().normalize().getParent();
@@ -222,7 +222,10 @@ public record ClusterFiles(Path directory) {
         return properties;
     }
 
-    /** The servers prove themselves to each other with the certificate of their client port, so no other process can join them. */
+    /**
+     * The servers prove themselves to each other with the certificate of their client port, so no other process can
+     * join them.
+     */
     private static Map<String, String> quorumTls(Map<String, String> server) {
         Map<String, String> tls = new TreeMap<>(Map.of("sslQuorum", "true"));
         server.forEach((key, value) -> {
@@ -370,7 +373,9 @@ public record ClusterFiles(Path directory) {
                 .collect(Collectors.joining());
     }
 
-    /** The log directories of the brokers that are outside the cluster's directory. {@link #purge} does not delete them. */
+    /**
+     * The log directories of the brokers that are outside the cluster's directory. {@link #purge} does not delete them.
+     */
     List<Path> externalLogDirs(ClusterState state) {
         return state.brokerPorts().keySet().stream()
                 .flatMap(id -> logDirs(NodeName.broker(id)).stream())
@@ -378,7 +383,10 @@ public record ClusterFiles(Path directory) {
                 .toList();
     }
 
-    /** Deletes the files of all nodes, former ones too, the secrets and the state, and then the directory if it is empty. */
+    /**
+     * Deletes the files of all nodes, former ones too, the secrets and the state, and then the directory if it is
+     * empty.
+     */
     public void purge(ClusterState state) {
         try {
             for (NodeName node : nodesWithFiles(state)) {

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 /**
  * The settings in which the brokers of a local cluster differ from what {@code cluster up} generates.
  *
- * <p>The brokers' properties files are the only record of them, so a setting that was edited there counts too. Immutable.
+ * <p>The brokers' properties files are the only record of them, so a setting that was edited there counts too.
+ * Immutable.
  */
 final class ClusterOverrides {
     static final ClusterOverrides NONE = new ClusterOverrides(Map.of(), Map.of());
@@ -74,7 +75,10 @@ final class ClusterOverrides {
         };
     }
 
-    /** Whether the value names the generated file, in the place where the cluster's directory was before a move or a copy. */
+    /**
+     * Whether the value names the generated file, in the place where the cluster's directory was before a move or a
+     * copy.
+     */
     private static boolean isInSecurityDirectory(String value, String generated) {
         if (!value.endsWith(
                 "/" + ClusterFiles.SECURITY + "/" + Path.of(generated).getFileName())) {

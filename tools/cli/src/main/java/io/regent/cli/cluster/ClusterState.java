@@ -28,7 +28,8 @@ import java.util.stream.IntStream;
  * @param zooKeeperPorts the client ports of the ZooKeeper servers; none in KRaft mode (KIP-500)
  * @param brokerPorts broker id to listening port
  * @param processes the last process of each node that was started
- * @param hosts the addresses of the nodes that are not at the loopback address. They last as long as one drill, and are not stored
+ * @param hosts the addresses of the nodes that are not at the loopback address. They last as long as one drill, and are
+ *     not stored
  */
 public record ClusterState(
         List<Integer> zooKeeperPorts,
@@ -101,7 +102,10 @@ public record ClusterState(
         return 2 * servers > zooKeeperPorts.size();
     }
 
-    /** The name of a node in listings. In an ensemble the first server has its number too, since "zookeeper" means all of them. */
+    /**
+     * The name of a node in listings. In an ensemble the first server has its number too, since "zookeeper" means all
+     * of them.
+     */
     String nameOf(NodeName node) {
         return isFirstOfEnsemble(node) ? node + "-1" : node.toString();
     }

@@ -33,17 +33,19 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 
 /**
- * The processes of a cluster on this machine: brokers, and a ZooKeeper unless it runs in KRaft mode. They outlive the command
- * that starts them.
+ * The processes of a cluster on this machine: brokers, and a ZooKeeper unless it runs in KRaft mode. They outlive the
+ * command that starts them.
  *
- * <p>One thread at a time, and one command at a time on one directory. The state of a node's process is read from the operating
- * system at each call.
+ * <p>One thread at a time, and one command at a time on one directory. The state of a node's process is read from the
+ * operating system at each call.
  */
 public final class LocalCluster {
     /** A controlled shutdown may have to move thousands of leaders. After this time the node is killed. */
     private static final long GRACE_MS = 30_000;
 
-    /** Added to timeouts for ZooKeeper over TLS: the first handshake of a JVM loads hundreds of classes, on both sides. */
+    /**
+     * Added to timeouts for ZooKeeper over TLS: the first handshake of a JVM loads hundreds of classes, on both sides.
+     */
     private static final int HANDSHAKE_MS = 15_000;
 
     private static final int PROBE_TIMEOUT_MS = 2_000;
@@ -115,7 +117,10 @@ public final class LocalCluster {
                 .orElse(state.zooKeeperConnect());
     }
 
-    /** As {@link #zooKeeperConnect}, but without the dead and paused servers of its own ensemble, on which a command would wait. */
+    /**
+     * As {@link #zooKeeperConnect}, but without the dead and paused servers of its own ensemble, on which a command
+     * would wait.
+     */
     public String runningZooKeeperConnect() {
         List<String> running =
                 runningZooKeepers().stream().map(state::addressOf).toList();
@@ -166,7 +171,10 @@ public final class LocalCluster {
         return security.hasTls() ? timeoutMs + HANDSHAKE_MS : timeoutMs;
     }
 
-    /** Makes the certificate and the passwords of a new cluster. The properties files that are written afterwards use them. */
+    /**
+     * Makes the certificate and the passwords of a new cluster. The properties files that are written afterwards use
+     * them.
+     */
     public void secure() {
         try {
             LocalSecurity.create(
@@ -179,8 +187,8 @@ public final class LocalCluster {
     }
 
     /**
-     * Stores the users of a secured cluster in ZooKeeper, which must serve. Does nothing if they were stored before, so that later
-     * changes to passwords and ACLs remain.
+     * Stores the users of a secured cluster in ZooKeeper, which must serve. Does nothing if they were stored before, so
+     * that later changes to passwords and ACLs remain.
      */
     public void registerUsers() {
         files.security().ifPresent(security -> {

@@ -24,7 +24,9 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Checks the settings of a local cluster as its brokers will, before anything is started. Stateless; writes nothing. */
+/**
+ * Checks the settings of a local cluster as its brokers will, before anything is started. Stateless; writes nothing.
+ */
 public final class SettingsCheck {
     /** Whether such a key is valid depends on the listeners and their security. */
     private static final Pattern OF_LISTENERS =
@@ -38,7 +40,8 @@ public final class SettingsCheck {
     /**
      * Checks the overrides of a cluster that has no files yet, and returns the warnings as printable lines.
      *
-     * @param hasOtherListeners whether it gets more than a PLAINTEXT listener; the keys of listeners are then left to the brokers
+     * @param hasOtherListeners whether it gets more than a PLAINTEXT listener; the keys of listeners are then left to
+     *     the brokers
      * @throws ConfigException with each invalid key and the reason
      */
     public static List<String> ofNewCluster(int brokers, Map<String, String> overrides, boolean hasOtherListeners) {

@@ -145,7 +145,9 @@ final class UpCommand implements Runnable {
                 : IntStream.range(first, first + count).boxed().toList();
     }
 
-    /** Added servers could form a quorum without the data, and removed ones could be the only ones with the last writes. */
+    /**
+     * Added servers could form a quorum without the data, and removed ones could be the only ones with the last writes.
+     */
     private void requireSameServers(ClusterState stored, ClusterState wanted) {
         if (stored.zooKeepers().size() != wanted.zooKeepers().size()) {
             throw new CommandFailure("the cluster in " + options.files().directory() + " was created with "

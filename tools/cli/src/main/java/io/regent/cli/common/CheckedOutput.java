@@ -32,12 +32,17 @@ public final class CheckedOutput extends FilterOutputStream {
         }
     }
 
-    /** Why output was lost, such as a full disk. A reader that has left its pipe, as {@code head} does, is no failure. */
+    /**
+     * Why output was lost, such as a full disk. A reader that has left its pipe, as {@code head} does, is no failure.
+     */
     public Optional<IOException> failure() {
         return failure.filter(error -> !isBrokenPipe(error));
     }
 
-    /** The message is the only sign of EPIPE, and depends on the locale. So it is compared with that of a pipe without a reader. */
+    /**
+     * The message is the only sign of EPIPE, and depends on the locale. So it is compared with that of a pipe without a
+     * reader.
+     */
     public static boolean isBrokenPipe(IOException error) {
         try {
             Pipe pipe = Pipe.open();

@@ -28,7 +28,8 @@ public final class CommandConfigOption {
     }
 
     /**
-     * The file's settings; empty without the option. The first call reads the file, which may be a pipe, and prints its warnings.
+     * The file's settings; empty without the option. The first call reads the file, which may be a pipe, and prints its
+     * warnings.
      *
      * @throws CommandFailure naming the file and what is wrong with it
      */

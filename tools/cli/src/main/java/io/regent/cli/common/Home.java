@@ -30,7 +30,10 @@ public final class Home {
         return Files.exists(directory().resolve("pom.xml"));
     }
 
-    /** Where local clusters are kept: the root of a clone, or else the working directory, since the package may be read-only. */
+    /**
+     * Where local clusters are kept: the root of a clone, or else the working directory, since the package may be
+     * read-only.
+     */
     public static Path data() {
         return isClone() ? directory().resolve("data") : Path.of("data");
     }

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 
-/** A file that the command line names for reading: a regular file, a pipe, or {@code -} for standard input. Stateless. */
+/**
+ * A file that the command line names for reading: a regular file, a pipe, or {@code -} for standard input. Stateless.
+ */
 public final class InputFile {
 
     private InputFile() {}

@@ -12,7 +12,10 @@ import java.util.Map;
 public final class JsonText {
     private JsonText() {}
 
-    /** @param document maps, collections, numbers, booleans and optionals (empty is null); any other value is written as its text */
+    /**
+     * @param document maps, collections, numbers, booleans and optionals (empty is null); any other value is written as
+     *     its text
+     */
     public static String of(Map<String, ?> document) {
         StringWriter text = new StringWriter();
         try (JsonGenerator generator = new JsonFactory().createGenerator(text).useDefaultPrettyPrinter()) {

@@ -22,14 +22,17 @@ public final class Mistakes {
     private Mistakes() {}
 
     /**
-     * One printable line without the command's name, such as "there is no option --kill; did you mean --kills?". Works for any
-     * {@link CommandLine}, also one that parses a line of a file.
+     * One printable line without the command's name, such as "there is no option --kill; did you mean --kills?". Works
+     * for any {@link CommandLine}, also one that parses a line of a file.
      */
     public static String describe(ParameterException refusal) {
         return unknownWord(culprit(refusal)).orElseGet(() -> Printable.of(misuse(refusal)));
     }
 
-    /** The command with the first mistake. An unknown word comes first, since it changes the meaning of the words after it. */
+    /**
+     * The command with the first mistake. An unknown word comes first, since it changes the meaning of the words after
+     * it.
+     */
     public static CommandLine culprit(ParameterException refusal) {
         CommandLine culprit = refusal.getCommandLine();
         for (CommandLine above = culprit.getParent(); above != null; above = above.getParent()) {

@@ -19,8 +19,8 @@ public final class Nearest {
     private Nearest() {}
 
     /**
-     * The candidate that is the fewest edits away, or else one that only adds or omits a beginning or an end. The first one wins
-     * a tie. Empty if none is similar.
+     * The candidate that is the fewest edits away, or else one that only adds or omits a beginning or an end. The first
+     * one wins a tie. Empty if none is similar.
      */
     public static Optional<String> to(String word, Collection<String> candidates) {
         String typed = letters(word);
@@ -41,7 +41,10 @@ public final class Nearest {
                 .orElse("");
     }
 
-    /** How many letters must be added, removed, replaced or swapped with a neighbour (optimal string alignment distance). */
+    /**
+     * How many letters must be added, removed, replaced or swapped with a neighbour (optimal string alignment
+     * distance).
+     */
     public static int edits(String word, String other) {
         String from = letters(word);
         String to = letters(other);

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /**
  * Runs other programs; only nodes are started elsewhere. Any thread.
  *
- * <p>A {@code run} that times out or is interrupted kills the process and throws an {@link IOException}: a {@link
- * TimedOutException}, or an {@link InterruptedIOException} with the thread's interrupt flag set.
+ * <p>A {@code run} that times out or is interrupted kills the process and throws an {@link IOException}: a
+ * {@link TimedOutException}, or an {@link InterruptedIOException} with the thread's interrupt flag set.
  */
 public final class Processes {
 
@@ -55,8 +55,8 @@ public final class Processes {
     }
 
     /**
-     * Runs a command with its output in a file, and returns its exit code. For commands that print a lot, or that leave a
-     * process in the background, which must not depend on a pipe to this JVM.
+     * Runs a command with its output in a file, and returns its exit code. For commands that print a lot, or that leave
+     * a process in the background, which must not depend on a pipe to this JVM.
      *
      * @param environment variables to add to those of this process
      */
@@ -68,8 +68,8 @@ public final class Processes {
     }
 
     /**
-     * Starts a helper whose standard input and output are pipes to this JVM, so that it reads the end of its input when this
-     * JVM dies. Its standard error is discarded.
+     * Starts a helper whose standard input and output are pipes to this JVM, so that it reads the end of its input when
+     * this JVM dies. Its standard error is discarded.
      */
     public static Process startPiped(List<String> command) throws IOException {
         return new ProcessBuilder(command)
@@ -101,8 +101,8 @@ public final class Processes {
     }
 
     /**
-     * Wraps a command so that Linux kills its process, even a stopped one, when the thread that started it ends, also by
-     * SIGKILL. Returns the command unchanged on a system that cannot do this.
+     * Wraps a command so that Linux kills its process, even a stopped one, when the thread that started it ends, also
+     * by SIGKILL. Returns the command unchanged on a system that cannot do this.
      */
     public static List<String> bound(List<String> command) {
         return Binding.SUPPORTED ? Binding.wrap(command) : command;

@@ -17,7 +17,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Follows the reads of a session: shows their progress, notes large znodes, and limits the wait for them. Thread-safe. */
+/**
+ * Follows the reads of a session: shows their progress, notes large znodes, and limits the wait for them. Thread-safe.
+ */
 public final class Reads implements ReadOnlySession.Observer {
     private static final long PROGRESS_INTERVAL_MS = 1_000;
 
@@ -50,7 +52,8 @@ public final class Reads implements ReadOnlySession.Observer {
     /**
      * Waits for a long series of reads.
      *
-     * @throws StartupException if it fails, a read is refused, or nothing is read for {@code zookeeper.connection.timeout.ms}
+     * @throws StartupException if it fails, a read is refused, or nothing is read for
+     *     {@code zookeeper.connection.timeout.ms}
      */
     public <T> T await(CompletableFuture<T> load, ZkSettings settings, Consumer<String> progress) {
         awaited = load;

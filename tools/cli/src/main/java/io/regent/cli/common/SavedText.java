@@ -50,8 +50,8 @@ public final class SavedText extends Reader {
     }
 
     /**
-     * The lines of a small file, which may also be in Windows' code page. It is read once, so it may be a pipe; {@code -} is
-     * standard input.
+     * The lines of a small file, which may also be in Windows' code page. It is read once, so it may be a pipe;
+     * {@code -} is standard input.
      *
      * @throws CommandFailure naming the file and why it cannot be read
      */

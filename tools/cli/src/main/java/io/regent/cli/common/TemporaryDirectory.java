@@ -10,8 +10,8 @@ import java.util.List;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * A directory that is deleted when it is closed, and also when this JVM is killed: a shell waits for the end of a pipe that only this
- * JVM holds.
+ * A directory that is deleted when it is closed, and also when this JVM is killed: a shell waits for the end of a pipe
+ * that only this JVM holds.
  *
  * <p>Any thread.
  */

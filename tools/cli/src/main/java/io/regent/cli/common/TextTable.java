@@ -35,7 +35,10 @@ public final class TextTable {
         return List.copyOf(rows);
     }
 
-    /** The lines, headings first, without trailing blanks. Control characters are escaped, and a column is as wide as its escaped cells. */
+    /**
+     * The lines, headings first, without trailing blanks. Control characters are escaped, and a column is as wide as
+     * its escaped cells.
+     */
     public List<String> lines() {
         List<List<String>> shown = rows.stream()
                 .map(row -> row.stream().map(Printable::of).toList())

@@ -9,7 +9,9 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Writes the completion for zsh: a function for each command. It can be autoloaded from fpath, or sourced. Stateless. */
+/**
+ * Writes the completion for zsh: a function for each command. It can be autoloaded from fpath, or sourced. Stateless.
+ */
 final class ZshScript {
     private static final String SCRIPT = """
             #compdef regent

@@ -38,7 +38,10 @@ final class Bitnami {
         return isMeant(draft) || !draft.variablesLike("KAFKA_CFG_.*").isEmpty();
     }
 
-    /** Whether the container was set up for this image. A stray {@code KAFKA_CFG_} variable among plain ones does not show that. */
+    /**
+     * Whether the container was set up for this image. A stray {@code KAFKA_CFG_} variable among plain ones does not
+     * show that.
+     */
     static boolean isMeant(Draft draft) {
         return (draft.variable("KAFKA_ZOOKEEPER_CONNECT").isEmpty()
                         && !draft.variablesLike("KAFKA_CFG_.*").isEmpty())

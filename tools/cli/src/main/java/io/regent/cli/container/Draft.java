@@ -90,7 +90,9 @@ final class Draft {
         Optional.ofNullable(overrides.remove(key)).ifPresent(value -> overrides.putIfAbsent(to, value));
     }
 
-    /** The value of a {@code KAFKA_} variable that is no key of the broker, and which the broker therefore does not get. */
+    /**
+     * The value of a {@code KAFKA_} variable that is no key of the broker, and which the broker therefore does not get.
+     */
     Optional<String> take(String variable) {
         return Optional.ofNullable(overrides.remove(Variables.keyOf(variable))).filter(value -> !value.isEmpty());
     }

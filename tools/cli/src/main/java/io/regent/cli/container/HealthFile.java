@@ -9,7 +9,10 @@ import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The line that {@code dist/container/health} reads: process id, state, time in seconds since 1970, and a sentence. Thread-safe. */
+/**
+ * The line that {@code dist/container/health} reads: process id, state, time in seconds since 1970, and a sentence.
+ * Thread-safe.
+ */
 final class HealthFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthFile.class);

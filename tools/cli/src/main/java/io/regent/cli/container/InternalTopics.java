@@ -8,8 +8,8 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 /**
  * Chooses the default number of replicas of the topics for offsets and transactions.
  *
- * <p>In doubt Kafka's default of three stays. Too many replicas fail visibly at the first use, whereas too few go unnoticed
- * until a broker is lost.
+ * <p>In doubt Kafka's default of three stays. Too many replicas fail visibly at the first use, whereas too few go
+ * unnoticed until a broker is lost.
  */
 final class InternalTopics {
 
@@ -48,7 +48,10 @@ final class InternalTopics {
         }
     }
 
-    /** A value that is not a number may be a reference that a config provider resolves later, so it counts as replication. */
+    /**
+     * A value that is not a number may be a reference that a config provider resolves later, so it counts as
+     * replication.
+     */
     private static int number(Draft draft, String key) {
         return draft.has(key) ? draft.get(key).map(Ints::tryParse).orElse(KAFKAS_REPLICAS) : 1;
     }

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.internals.Topic;
 
-/** Translates the calls of Kafka's and Confluent's tools that compose files make into commands of {@code regent}. One thread. */
+/**
+ * Translates the calls of Kafka's and Confluent's tools that compose files make into commands of {@code regent}. One
+ * thread.
+ */
 public final class KafkaTools {
 
     /** As long as Kafka's admin client tries to reach a cluster. */

@@ -28,19 +28,27 @@ final class Readiness {
     private final BrokerServer broker;
     private final boolean isAnnounced;
 
-    /** A topic leaves this once it has existed, so that one that a user deletes is not created again before the next start. */
+    /**
+     * A topic leaves this once it has existed, so that one that a user deletes is not created again before the next
+     * start.
+     */
     private final List<CreatableTopic> missing;
 
     private String lastRefusal = "";
 
-    /** @param isAnnounced whether the controller lists this node among the brokers; a controller-only node is not listed */
+    /**
+     * @param isAnnounced whether the controller lists this node among the brokers; a controller-only node is not listed
+     */
     Readiness(BrokerServer broker, boolean isAnnounced, List<CreatableTopic> topics) {
         this.broker = broker;
         this.isAnnounced = isAnnounced;
         this.missing = new ArrayList<>(topics);
     }
 
-    /** Why the broker is not ready; empty if it is. Each call requests the missing topics, which may wait for more brokers. */
+    /**
+     * Why the broker is not ready; empty if it is. Each call requests the missing topics, which may wait for more
+     * brokers.
+     */
     Optional<String> obstacle() {
         if (broker.hasStalledDisk()) {
             return Optional.of("The disk of a log directory has stalled, and has not recovered yet");

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.requests.MetadataResponse;
 
 /**
- * The cluster that a tool's options name. Compose files rely on the tools to wait for it, and Regent's commands do not wait.
+ * The cluster that a tool's options name. Compose files rely on the tools to wait for it, and Regent's commands do not
+ * wait.
  *
  * @param brokers empty if they are to be found in {@code zooKeeper}
  */

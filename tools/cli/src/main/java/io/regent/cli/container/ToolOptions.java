@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The arguments of one of Kafka's tools, read by the rules of their parser: {@code --name=value} and short forms of names are allowed. */
+/**
+ * The arguments of one of Kafka's tools, read by the rules of their parser: {@code --name=value} and short forms of
+ * names are allowed.
+ */
 final class ToolOptions {
 
     private final String tool;

@@ -92,7 +92,10 @@ final class Variables {
         });
     }
 
-    /** The other images write the values into a properties file, so people continue lines with a backslash, and write \n in PEM. */
+    /**
+     * The other images write the values into a properties file, so people continue lines with a backslash, and write \n
+     * in PEM.
+     */
     private static String unescaped(String key, String value) {
         // A block of YAML ends with a line break, which is not part of the value.
         String joined = CharMatcher.is('\n').trimTrailingFrom(value).replaceAll("\\\\\\R\\s*", "");
@@ -126,7 +129,10 @@ final class Variables {
         }
     }
 
-    /** People write single underscores in the names of listeners and SCRAM mechanisms, which {@link #keyOf} turns into dots. */
+    /**
+     * People write single underscores in the names of listeners and SCRAM mechanisms, which {@link #keyOf} turns into
+     * dots.
+     */
     private static void restoreListenerNames(Draft draft) {
         List<String> prefixes = draft.listeners().stream()
                 .map(Draft.Listener::prefix)

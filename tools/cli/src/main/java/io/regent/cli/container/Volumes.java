@@ -103,7 +103,10 @@ final class Volumes {
                 .orElse(own);
     }
 
-    /** wurstmeister's image names the directory after the host, whose name changes with each new container unless it is set. */
+    /**
+     * wurstmeister's image names the directory after the host, whose name changes with each new container unless it is
+     * set.
+     */
     private Path ofThisHost(Path volume) {
         Path named = volume.resolve(HOST_PREFIX + draft.variable("HOSTNAME").orElse("localhost"));
         if (holdsRecords(named)) {
@@ -173,7 +176,10 @@ final class Volumes {
         return Files.exists(dir.resolve(IDENTITY)) || (Files.isDirectory(dir) && !Files.isExecutable(dir));
     }
 
-    /** Whether a broker runs on the directory, in this container or another. Not to be called by such a broker: it would lose its lock. */
+    /**
+     * Whether a broker runs on the directory, in this container or another. Not to be called by such a broker: it would
+     * lose its lock.
+     */
     static boolean isInUse(Path dir) {
         try (FileChannel lock = FileChannel.open(dir.resolve(LOCK))) {
             return lock.tryLock(0, Long.MAX_VALUE, true) == null;
@@ -193,7 +199,10 @@ final class Volumes {
         }
     }
 
-    /** What keeps this user from writing records: a file of the directory's last broker, the directory, or its nearest parent. */
+    /**
+     * What keeps this user from writing records: a file of the directory's last broker, the directory, or its nearest
+     * parent.
+     */
     private static Optional<Path> unwritable(Path dir) {
         Stream<Path> nearest = Stream.iterate(dir, Objects::nonNull, Path::getParent)
                 .filter(Files::exists)

@@ -13,8 +13,8 @@ final class Wurstmeister {
     private Wurstmeister() {}
 
     /**
-     * Whether the container relies on something that only this image offers. Listeners and ports do not show that, since
-     * clusters of any image have them. To be called before {@link #translate}.
+     * Whether the container relies on something that only this image offers. Listeners and ports do not show that,
+     * since clusters of any image have them. To be called before {@link #translate}.
      */
     static boolean isMeant(Draft draft) {
         return draft.has("create.topics")

@@ -12,7 +12,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code regent migrate check}: runs the checks of {@code export} and {@code apply} that do not need a stopped cluster. */
+/**
+ * {@code regent migrate check}: runs the checks of {@code export} and {@code apply} that do not need a stopped cluster.
+ */
 @Command(
         name = "check",
         description = {

@@ -16,7 +16,10 @@ final class DirectoryLocks implements AutoCloseable {
     private final Closer held = Closer.create();
     private final List<Path> found = new ArrayList<>();
 
-    /** Skips directories that are missing or not writable, which other checks report. A lock file that is created here is deleted again. */
+    /**
+     * Skips directories that are missing or not writable, which other checks report. A lock file that is created here
+     * is deleted again.
+     */
     void take(List<Path> directories, StepReport report) throws IOException {
         for (Path directory : directories.stream()
                 .filter(Files::isDirectory)

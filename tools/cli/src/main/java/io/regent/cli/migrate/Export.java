@@ -19,7 +19,9 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.apache.kafka.common.KafkaException;
 
-/** The file that goes from ZooKeeper to all hosts: a ZIP archive of a header in JSON and a KRaft snapshot. Immutable. */
+/**
+ * The file that goes from ZooKeeper to all hosts: a ZIP archive of a header in JSON and a KRaft snapshot. Immutable.
+ */
 final class Export {
     private static final int FORMAT = 1;
     private static final String HEADER = "export.json";

@@ -11,7 +11,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The file that {@code apply} writes to each directory before it changes anything, and that {@code undo} deletes last. Immutable.
+ * The file that {@code apply} writes to each directory before it changes anything, and that {@code undo} deletes last.
+ * Immutable.
  *
  * @param export the id of the export
  * @param snapshot the path of the node's snapshot

@@ -28,7 +28,9 @@ import org.apache.kafka.server.common.CheckpointFile;
 import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.checkpoint.PartitionMetadataFile;
 
-/** Compares a broker's logs with the metadata, as Kafka 4 will at its start. It only reads. Used once, by one thread. */
+/**
+ * Compares a broker's logs with the metadata, as Kafka 4 will at its start. It only reads. Used once, by one thread.
+ */
 final class LogChecks {
     private static final Pattern TOPIC_ID = Pattern.compile("version:\\s+0\\Rtopic_id:\\s+(\\S+)\\s*");
     private static final Pattern SEGMENT = Pattern.compile("\\d+\\.log");

@@ -44,7 +44,10 @@ import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.metadata.authorizer.StandardAclWithId;
 import org.apache.kafka.server.common.MetadataVersion;
 
-/** Translates what ZooKeeper holds into KRaft's records. The same cluster always gives the same records, in the same order. Pure. */
+/**
+ * Translates what ZooKeeper holds into KRaft's records. The same cluster always gives the same records, in the same
+ * order. Pure.
+ */
 final class MetadataRecords {
     /** The type of a group's configuration, which Kafka 3.9's classes do not know. */
     static final byte GROUP_RESOURCE = 32;
@@ -106,7 +109,10 @@ final class MetadataRecords {
         return new Snapshot(records);
     }
 
-    /** By broker id, the dynamic settings that go into its properties, since Kafka 4 opens its listeners before it reads them. */
+    /**
+     * By broker id, the dynamic settings that go into its properties, since Kafka 4 opens its listeners before it reads
+     * them.
+     */
     SortedMap<String, Map<String, String>> listenerSettings() {
         return listenerSettings;
     }
@@ -230,7 +236,10 @@ final class MetadataRecords {
         });
     }
 
-    /** KRaft needs a unique id for each ACL. It is derived from the record's position, so that it is the same in each run. */
+    /**
+     * KRaft needs a unique id for each ACL. It is derived from the record's position, so that it is the same in each
+     * run.
+     */
     private void addAcl(AclBinding acl) {
         UUID id = UUID.nameUUIDFromBytes(Ints.toByteArray(records.size()));
         records.add(new StandardAclWithId(

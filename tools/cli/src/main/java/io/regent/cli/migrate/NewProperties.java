@@ -22,7 +22,10 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.utils.Utils;
 
-/** Derives the properties of a KRaft node from those of a ZooKeeper-mode broker, and reports each change. No IO; one thread. */
+/**
+ * Derives the properties of a KRaft node from those of a ZooKeeper-mode broker, and reports each change. No IO; one
+ * thread.
+ */
 final class NewProperties {
     private static final String LISTENERS = "listeners";
     private static final String ADVERTISED = "advertised.listeners";
@@ -38,7 +41,9 @@ final class NewProperties {
             "security.inter.broker.protocol",
             "PLAINTEXT");
 
-    /** Kafka 2.8 uses these keys if their successor is not set. Later versions ignore them, so their effect is unknown. */
+    /**
+     * Kafka 2.8 uses these keys if their successor is not set. Later versions ignore them, so their effect is unknown.
+     */
     private static final Map<String, String> OLD_ADDRESSES = Map.of(
             "host.name",
             LISTENERS,
@@ -166,9 +171,9 @@ final class NewProperties {
     }
 
     /**
-     * Gives the controller listener the TLS of the inter-broker listener. The brokers' login cannot be reused in general: SCRAM credentials
-     * and ACLs are in the metadata, which the controllers can read only after they have elected a leader. So the nodes log in by PLAIN, as a
-     * super user of their own.
+     * Gives the controller listener the TLS of the inter-broker listener. The brokers' login cannot be reused in
+     * general: SCRAM credentials and ACLs are in the metadata, which the controllers can read only after they have
+     * elected a leader. So the nodes log in by PLAIN, as a super user of their own.
      */
     private void secure(Quorum quorum, String user, boolean isController) {
         String name = get("inter.broker.listener.name");

@@ -24,17 +24,21 @@ import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 /**
  * The directories of one node, and the steps that prepare them for KRaft or restore them. One thread.
  *
- * <p>Each step is atomic, durable and repeatable. {@link #applySteps} has them in this order, and {@link #undoSteps} in the reverse:
+ * <p>Each step is atomic, durable and repeatable. {@link #applySteps} has them in this order, and {@link #undoSteps} in
+ * the reverse:
  *
  * <ol>
  *   <li>A {@link Journal} in each directory. From now on Regent refuses to start.
- *   <li>Version 1 of {@code meta.properties} in the log directories. From now on Kafka refuses to start in ZooKeeper mode.
+ *   <li>Version 1 of {@code meta.properties} in the log directories. From now on Kafka refuses to start in ZooKeeper
+ *       mode.
  *   <li>The snapshot.
- *   <li>{@code meta.properties} in a separate metadata directory. If written before the snapshot, this file would let Kafka 4 begin an empty cluster.
+ *   <li>{@code meta.properties} in a separate metadata directory. If written before the snapshot, this file would let
+ *       Kafka 4 begin an empty cluster.
  *   <li>The new properties, without which Kafka 4 cannot start.
  * </ol>
  *
- * <p>So after an interruption at any point, both lists can be made again from the journals, and run from their beginning.
+ * <p>So after an interruption at any point, both lists can be made again from the journals, and run from their
+ * beginning.
  */
 final class NodeDirectories {
     private static final String IDENTITY = "meta.properties";

@@ -23,8 +23,8 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
- * The properties of a broker in ZooKeeper mode. They are not validated as a whole, since they may be those of a Kafka broker that Regent
- * could not run. Immutable.
+ * The properties of a broker in ZooKeeper mode. They are not validated as a whole, since they may be those of a Kafka
+ * broker that Regent could not run. Immutable.
  *
  * @param text the file, with a character for each byte
  * @param given its values, with the overrides

@@ -19,9 +19,9 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 
 /**
- * Notices properties with a shorter retention time than the broker has run with, as after a forgotten {@code --override}. Kafka 4 would
- * delete the older records 30 s after its start. The evidence is a segment that the broker has kept although, by these properties, it had
- * expired long before. It only reads; one thread.
+ * Notices properties with a shorter retention time than the broker has run with, as after a forgotten
+ * {@code --override}. Kafka 4 would delete the older records 30 s after its start. The evidence is a segment that the
+ * broker has kept although, by these properties, it had expired long before. It only reads; one thread.
  */
 final class RetentionCheck {
     private static final String RETENTION = "log.retention.ms";

@@ -30,7 +30,10 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 
-/** What the brokers report of their metadata. Each method blocks, and throws {@link CommandFailure} if they refuse. One thread. */
+/**
+ * What the brokers report of their metadata. Each method blocks, and throws {@link CommandFailure} if they refuse. One
+ * thread.
+ */
 final class RunningCluster {
     /** The first versions with topic ids, and with synonyms and types. Kafka 2.8 and Kafka 4 both support them. */
     private static final short METADATA_VERSION = 10;
@@ -66,7 +69,9 @@ final class RunningCluster {
                 FinalizedVersionRange::maxVersionLevel);
     }
 
-    /** The dynamic settings of these resources, as the broker at this address has them. The value of a secret is null. */
+    /**
+     * The dynamic settings of these resources, as the broker at this address has them. The value of a secret is null.
+     */
     List<ConfigRecord> settings(String broker, byte type, List<String> names) {
         List<ConfigRecord> settings = new ArrayList<>();
         for (List<String> some : Lists.partition(names, RESOURCES_PER_REQUEST)) {

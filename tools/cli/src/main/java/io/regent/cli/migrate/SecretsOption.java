@@ -10,7 +10,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** {@code --secrets-of}: each broker may encrypt its dynamic passwords with a secret of its own. Filled by the command line; one thread. */
+/**
+ * {@code --secrets-of}: each broker may encrypt its dynamic passwords with a secret of its own. Filled by the command
+ * line; one thread.
+ */
 final class SecretsOption {
     @Option(
             names = "--secrets-of",

@@ -44,7 +44,10 @@ record Snapshot(List<ApiMessage> records) {
     /** The epoch of the quorum in which the snapshot counts as taken. Its first leader has a later one. */
     private static final int EPOCH = 1;
 
-    /** As in the snapshot that Kafka's own tool formats a directory with. The same records thus always give the same bytes. */
+    /**
+     * As in the snapshot that Kafka's own tool formats a directory with. The same records thus always give the same
+     * bytes.
+     */
     private static final long TIMESTAMP = 0;
 
     /** Kafka reads batches of up to 8 MB. */

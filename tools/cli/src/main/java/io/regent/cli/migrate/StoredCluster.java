@@ -86,7 +86,10 @@ record StoredCluster(
         registered.forEach(node -> report.add(Problem.NODE_REGISTERED, node));
     }
 
-    /** Differs after any start of a node, and after any change of what is exported. It does not depend on the brokers' secrets. */
+    /**
+     * Differs after any start of a node, and after any change of what is exported. It does not depend on the brokers'
+     * secrets.
+     */
     String fingerprint() {
         Snapshot undecrypted = MetadataRecords.of(this, UnaryOperator.identity(), new StepReport())
                 .snapshot();

@@ -39,7 +39,10 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.DelegationTokenData;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 
-/** Compares a running cluster with a snapshot. Most kinds of metadata are turned into lines of text on both sides. One thread. */
+/**
+ * Compares a running cluster with a snapshot. Most kinds of metadata are turned into lines of text on both sides. One
+ * thread.
+ */
 final class Verification {
     private static final byte TOPIC = ConfigResource.Type.TOPIC.id();
     private static final byte BROKER = ConfigResource.Type.BROKER.id();

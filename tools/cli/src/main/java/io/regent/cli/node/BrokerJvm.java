@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  */
 public final class BrokerJvm {
     /**
-     * Only C1, but with the code cache of both compilers. With the 48 MB that the JVM reserves for C1 alone, a few seconds of
-     * compiled code already trigger a marking cycle of the heap, exactly when code runs for the first time.
+     * Only C1, but with the code cache of both compilers. With the 48 MB that the JVM reserves for C1 alone, a few
+     * seconds of compiled code already trigger a marking cycle of the heap, exactly when code runs for the first time.
      */
     public static final List<String> QUICK_COMPILER_ONLY =
             List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m");
@@ -36,9 +36,9 @@ public final class BrokerJvm {
     public static final List<String> KAFKAS_OWN = kafkasOwnWith("1G");
 
     /**
-     * For Kafka's nodes in a local cluster. They have Kafka's heap limit, but do not commit it at the start: several nodes share
-     * the machine, mostly idle. They run for minutes only; in that time the C2 compilers of all of them would compete with the
-     * brokers for the cores.
+     * For Kafka's nodes in a local cluster. They have Kafka's heap limit, but do not commit it at the start: several
+     * nodes share the machine, mostly idle. They run for minutes only; in that time the C2 compilers of all of them
+     * would compete with the brokers for the cores.
      */
     public static final List<String> SEVERAL_ON_ONE_MACHINE =
             with(QUICK_COMPILER_ONLY, "-Xms128m", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20");

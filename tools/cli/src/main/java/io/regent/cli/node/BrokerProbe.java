@@ -26,10 +26,11 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * A connection to one particular broker, to read the metadata that this broker has. Kafka's clients choose the broker themselves.
+ * A connection to one particular broker, to read the metadata that this broker has. Kafka's clients choose the broker
+ * themselves.
  *
- * <p>One thread at a time. Every call is bounded by the timeout given to {@link #connect}. After an error the probe can only be
- * closed.
+ * <p>One thread at a time. Every call is bounded by the timeout given to {@link #connect}. After an error the probe can
+ * only be closed.
  */
 public final class BrokerProbe implements CoordinatorClient.Connection, AutoCloseable {
     /** The highest version that every Kafka since 2.1 supports. */
@@ -61,7 +62,8 @@ public final class BrokerProbe implements CoordinatorClient.Connection, AutoClos
     /**
      * Connects, and logs in if the settings say so. A login may take several times the timeout.
      *
-     * @throws IOException when nothing listens there, the connection takes too long, or the handshake or the login fails
+     * @throws IOException when nothing listens there, the connection takes too long, or the handshake or the login
+     *     fails
      */
     public static BrokerProbe connect(String host, int port, ClientSettings settings, int timeoutMs)
             throws IOException {
@@ -86,8 +88,8 @@ public final class BrokerProbe implements CoordinatorClient.Connection, AutoClos
     }
 
     /**
-     * The active controller: the leader of the metadata quorum in KRaft mode (KIP-595), otherwise the controller in the broker's
-     * metadata, without its epoch.
+     * The active controller: the leader of the metadata quorum in KRaft mode (KIP-595), otherwise the controller in the
+     * broker's metadata, without its epoch.
      */
     public ActiveController controller() throws IOException {
         if (isKRaft()) {
@@ -114,7 +116,10 @@ public final class BrokerProbe implements CoordinatorClient.Connection, AutoClos
         return versions;
     }
 
-    /** What DescribeQuorum says in KRaft mode; empty while the quorum has no leader, and from a voter that is not the leader. */
+    /**
+     * What DescribeQuorum says in KRaft mode; empty while the quorum has no leader, and from a voter that is not the
+     * leader.
+     */
     public Optional<DescribeQuorumResponseData.PartitionData> quorum() throws IOException {
         DescribeQuorumRequestData request =
                 DescribeQuorumRequest.singletonRequest(new org.apache.kafka.common.TopicPartition(QUORUM_TOPIC, 0));

@@ -22,10 +22,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What a JVM has recorded during a start and a failover, so that other JVMs can skip that work: loaded and linked classes and, from Java 25
- * on, profiles. The file's name identifies one build of Regent and one of Java; the JVM ignores an archive of any other.
+ * What a JVM has recorded during a start and a failover, so that other JVMs can skip that work: loaded and linked
+ * classes and, from Java 25 on, profiles. The file's name identifies one build of Regent and one of Java; the JVM
+ * ignores an archive of any other.
  *
- * <p>Immutable; any thread. One process at a time records in a cache directory, and the archive appears whole or not at all.
+ * <p>Immutable; any thread. One process at a time records in a cache directory, and the archive appears whole or not at
+ * all.
  *
  * @param file where it is, or would be
  */
@@ -53,8 +55,8 @@ public record ClassArchive(Path file) {
     }
 
     /**
-     * Waits until the archive exists, for a command that compares speeds. Nodes also start without it, so the command continues if
-     * it cannot be recorded.
+     * Waits until the archive exists, for a command that compares speeds. Nodes also start without it, so the command
+     * continues if it cannot be recorded.
      */
     public static void prepare(Consumer<String> out) {
         missing().ifPresent(archive -> {
@@ -68,8 +70,9 @@ public record ClassArchive(Path file) {
     }
 
     /**
-     * Starts a process of the lowest priority that records the archive, unless the archive exists or is being recorded. The process
-     * outlives this command, which calls this last, so that the recording delays neither its start nor its measurements.
+     * Starts a process of the lowest priority that records the archive, unless the archive exists or is being recorded.
+     * The process outlives this command, which calls this last, so that the recording delays neither its start nor its
+     * measurements.
      */
     public static void prepareInBackground(Consumer<String> out) {
         missing().filter(archive -> !archive.isBeingRecorded()).ifPresent(archive -> {
@@ -122,7 +125,10 @@ public record ClassArchive(Path file) {
                 : PREPARING;
     }
 
-    /** Like {@link #record}, but keeps an archive that exists, or that another process has recorded while this one waited for it. */
+    /**
+     * Like {@link #record}, but keeps an archive that exists, or that another process has recorded while this one
+     * waited for it.
+     */
     public void recordIfMissing() {
         record(false);
     }

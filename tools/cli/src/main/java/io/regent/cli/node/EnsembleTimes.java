@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
  * The times of a ZooKeeper ensemble, which decide how long it stands still when its leader falls silent. Immutable.
  *
  * @param initLimit the ticks within which a server must load its leader's data
- * @param syncLimit the ticks of silence after which a server gives up its leader or follower, and within which a follower must
- *     have a write on its disk
+ * @param syncLimit the ticks of silence after which a server gives up its leader or follower, and within which a
+ *     follower must have a write on its disk
  */
 public record EnsembleTimes(int tickMs, int initLimit, int syncLimit, int minSessionMs, int maxSessionMs) {
 
@@ -57,7 +57,10 @@ public record EnsembleTimes(int tickMs, int initLimit, int syncLimit, int minSes
         return silenceMs() / 2;
     }
 
-    /** Sets the recommended wait for a silent leader. The time for loading data and the limits of session timeouts stay the same. */
+    /**
+     * Sets the recommended wait for a silent leader. The time for loading data and the limits of session timeouts stay
+     * the same.
+     */
     public EnsembleTimes withRecommendedLimit() {
         int sameInitTime =
                 Math.clamp(Math.ceilDiv((long) tickMs * initLimit, RECOMMENDED_TICK_MS), 1, Integer.MAX_VALUE);

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs {@code regent} commands in JVMs of their own: with the Java, the jars and the options that {@code bin/regent} has chosen for
- * this process.
+ * Runs {@code regent} commands in JVMs of their own: with the Java, the jars and the options that {@code bin/regent}
+ * has chosen for this process.
  *
  * <p>Stateless; any thread. Starts nothing itself.
  */

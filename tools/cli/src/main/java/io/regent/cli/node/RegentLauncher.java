@@ -17,7 +17,10 @@ public final class RegentLauncher implements NodeLauncher {
     private final List<String> brokerJvm;
     private final List<String> zooKeeperJvm;
 
-    /** Brokers get the heap of {@code REGENT_HEAP_OPTS} or {@code KAFKA_HEAP_OPTS}, or else that of {@code bin/regent broker}. */
+    /**
+     * Brokers get the heap of {@code REGENT_HEAP_OPTS} or {@code KAFKA_HEAP_OPTS}, or else that of {@code bin/regent
+     * broker}.
+     */
     public RegentLauncher() {
         this(fromEnvironment());
     }

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Signals for a node's process. The shell sends them, as Java cannot send SIGSTOP and SIGCONT, and not every system has a
- * program {@code kill}.
+ * Signals for a node's process. The shell sends them, as Java cannot send SIGSTOP and SIGCONT, and not every system has
+ * a program {@code kill}.
  *
  * <p>Any thread. Refuses process ids below 2.
  */

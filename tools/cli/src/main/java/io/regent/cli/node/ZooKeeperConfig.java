@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configuration of a ZooKeeper server, read by ZooKeeper's own parser: with the encoding that it uses, and with the file
- * named by {@code dynamicConfigFile}, which may list the members of an ensemble.
+ * The configuration of a ZooKeeper server, read by ZooKeeper's own parser: with the encoding that it uses, and with the
+ * file named by {@code dynamicConfigFile}, which may list the members of an ensemble.
  *
  * <p>Parsed once, by the thread that runs the server.
  */
@@ -32,7 +32,10 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
 
     private static final List<String> DIRECTORIES = List.of("dataDir", "dataLogDir");
     private static final String ADMIN_SERVER = "admin.enableServer";
-    /** Closing a TLS connection to a silent server waits for syncLimit once more, which would double the time until an election. */
+    /**
+     * Closing a TLS connection to a silent server waits for syncLimit once more, which would double the time until an
+     * election.
+     */
     private static final List<String> CLOSE_ASYNCHRONOUSLY =
             List.of("leader.closeSocketAsync", "learner.closeSocketAsync");
 
@@ -133,8 +136,8 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
     }
 
     /**
-     * ZooKeeper's parser reads the file as ISO 8859-1. If the path read as UTF-8 already holds a server's data, and the other one
-     * does not, use that: otherwise the server would start empty.
+     * ZooKeeper's parser reads the file as ISO 8859-1. If the path read as UTF-8 already holds a server's data, and the
+     * other one does not, use that: otherwise the server would start empty.
      */
     private static String inUse(String dir) {
         String inUtf8 = new String(dir.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);

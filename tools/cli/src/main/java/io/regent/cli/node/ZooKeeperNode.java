@@ -25,7 +25,8 @@ import org.apache.zookeeper.server.quorum.QuorumStats;
 /**
  * Runs a ZooKeeper server in this process, and announces in one line that it serves.
  *
- * <p>Run once; {@link #run} blocks until the server ends. ZooKeeper's HTTP admin server is off unless the file enables it.
+ * <p>Run once; {@link #run} blocks until the server ends. ZooKeeper's HTTP admin server is off unless the file enables
+ * it.
  */
 public final class ZooKeeperNode implements Runnable {
     private static final long ENSEMBLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

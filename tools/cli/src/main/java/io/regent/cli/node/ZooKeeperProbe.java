@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Checks whether a ZooKeeper server on this machine serves, with {@code srvr}: the four-letter word that is allowed by default.
+ * Checks whether a ZooKeeper server on this machine serves, with {@code srvr}: the four-letter word that is allowed by
+ * default.
  *
  * <p>Stateless; any thread.
  */

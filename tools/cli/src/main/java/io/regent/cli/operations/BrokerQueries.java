@@ -187,7 +187,10 @@ public final class BrokerQueries {
         return config;
     }
 
-    /** Among the listeners with the settings' security protocol, the one that their {@code bootstrap.servers} name, else the first. */
+    /**
+     * Among the listeners with the settings' security protocol, the one that their {@code bootstrap.servers} name, else
+     * the first.
+     */
     private Optional<Endpoint> endpoint(BrokerRegistration broker) {
         List<String> bootstrap = Splitter.on(',')
                 .trimResults()

@@ -50,8 +50,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
- * A command's connection to a running cluster. Each method blocks for a bounded time, and throws {@link CommandFailure} if ZooKeeper
- * cannot be reached or refuses. One thread.
+ * A command's connection to a running cluster. Each method blocks for a bounded time, and throws {@link CommandFailure}
+ * if ZooKeeper cannot be reached or refuses. One thread.
  */
 public final class OperatedCluster implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MS = 18_000;
@@ -200,8 +200,8 @@ public final class OperatedCluster implements AutoCloseable {
     }
 
     /**
-     * As {@link #image(BrokerMarks)}, but a broker that the other nodes report as silent is not live. It may stay a leader or a member
-     * of an ISR until its session ends.
+     * As {@link #image(BrokerMarks)}, but a broker that the other nodes report as silent is not live. It may stay a
+     * leader or a member of an ISR until its session ends.
      */
     public ClusterImage imageWithoutSilentBrokers(BrokerMarks marks) {
         ClusterImage image = image(marks);
@@ -234,7 +234,10 @@ public final class OperatedCluster implements AutoCloseable {
         return editor.image();
     }
 
-    /** The partitions that refuse {@code acks=all} because they have too few replicas, as on Kafka before 3.7. A copy cannot make that worse. */
+    /**
+     * The partitions that refuse {@code acks=all} because they have too few replicas, as on Kafka before 3.7. A copy
+     * cannot make that worse.
+     */
     public Set<PartitionId> refusingWrites(ClusterImage image) {
         SetMultimap<Integer, PartitionId> byLeader = HashMultimap.create();
         for (PartitionId partition : RestartCheck.partitionsOn(image.brokers().keySet(), image)) {
@@ -268,7 +271,10 @@ public final class OperatedCluster implements AutoCloseable {
         }
     }
 
-    /** Adds the static {@code min.insync.replicas} of those live brokers for which no controller has stored it, by querying them. */
+    /**
+     * Adds the static {@code min.insync.replicas} of those live brokers for which no controller has stored it, by
+     * querying them.
+     */
     public WithMinIsr withMinIsr(ClusterImage image) {
         KnownBrokers known = image.knownBrokers();
         SortedMap<Integer, BrokerRegistration> missing = image.brokers();

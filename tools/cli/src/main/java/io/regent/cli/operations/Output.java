@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Where a command prints. With {@code --json}, standard output gets only the document, and progress goes to standard error. One thread. */
+/**
+ * Where a command prints. With {@code --json}, standard output gets only the document, and progress goes to standard
+ * error. One thread.
+ */
 public final class Output {
     /** The most entries of a list that text shows. JSON has all. */
     public static final int MAX_LISTED = 20;
@@ -62,7 +65,8 @@ public final class Output {
     /**
      * Prints the command's result in the form that was requested.
      *
-     * @param document maps, collections, numbers, booleans and optionals (empty is null); any other value is written as its text
+     * @param document maps, collections, numbers, booleans and optionals (empty is null); any other value is written as
+     *     its text
      */
     public void result(List<String> lines, Map<String, ?> document) {
         if (json) {

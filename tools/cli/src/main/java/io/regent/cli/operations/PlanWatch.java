@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Follows a plan, or the healing plan that continues it, to its end, and prints its progress. It only reads, so failovers do not concern it. Used once, by one thread. */
+/**
+ * Follows a plan, or the healing plan that continues it, to its end, and prints its progress. It only reads, so
+ * failovers do not concern it. Used once, by one thread.
+ */
 public final class PlanWatch {
     private final OperatedCluster cluster;
     private final Output output;
@@ -31,7 +34,8 @@ public final class PlanWatch {
     }
 
     /**
-     * Waits as long as the plan takes. The caller prints the report, and exits with 0 if it {@link PlanReport#hasSucceeded}.
+     * Waits as long as the plan takes. The caller prints the report, and exits with 0 if it
+     * {@link PlanReport#hasSucceeded}.
      *
      * @throws CommandFailure if the next plan has replaced the report before it was read
      */

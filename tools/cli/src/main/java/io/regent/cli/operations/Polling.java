@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Repeats a read of the cluster until it shows what a command waits for, also while ZooKeeper is unreachable. One thread. */
+/**
+ * Repeats a read of the cluster until it shows what a command waits for, also while ZooKeeper is unreachable. One
+ * thread.
+ */
 public final class Polling {
     private static final Duration MIN_PAUSE = Duration.ofMillis(200);
 

@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Finds the JSON objects of a file among the lines of text that Kafka's tools print around them. Reads once, so pipes work. One thread. */
+/**
+ * Finds the JSON objects of a file among the lines of text that Kafka's tools print around them. Reads once, so pipes
+ * work. One thread.
+ */
 final class JsonFile {
     static final Path STANDARD_INPUT = Path.of("-");
 
@@ -37,7 +40,10 @@ final class JsonFile {
     private static final int PUSHBACK_CHARS = 16 * 1024;
     /** Kafka's tools print a few lines. The limit ends the search in an input that is something else. */
     private static final int MAX_TEXT_CHARS = 1024 * 1024;
-    /** A line that continues JSON: taking it for text would drop entries. Lines of a log begin with a bracket and a date. */
+    /**
+     * A line that continues JSON: taking it for text would drop entries. Lines of a log begin with a bracket and a
+     * date.
+     */
     private static final Pattern STRAY_JSON = Pattern.compile("[\\]},\"]|\\[(?!\\w)");
 
     private final String name;

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Reads the values of one JSON object as a stream. Each method reads the value at which the input stands, and throws a {@link
- * CommandFailure} with the place if it is of another kind. One thread.
+ * Reads the values of one JSON object as a stream. Each method reads the value at which the input stands, and throws a
+ * {@link CommandFailure} with the place if it is of another kind. One thread.
  */
 final class JsonInput {
     /** The parts of Jackson's messages that concern programmers. */
@@ -61,8 +61,8 @@ final class JsonInput {
     }
 
     /**
-     * Advances to the value of the next field that is known and not null; false at the end of the object. Other fields are skipped,
-     * unless they look like a misspelling.
+     * Advances to the value of the next field that is known and not null; false at the end of the object. Other fields
+     * are skipped, unless they look like a misspelling.
      */
     boolean nextField(List<String> known) throws IOException {
         while (tokens.nextToken() == JsonToken.FIELD_NAME) {

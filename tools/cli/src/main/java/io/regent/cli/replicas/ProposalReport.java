@@ -100,7 +100,9 @@ record ProposalReport(
         return warnings;
     }
 
-    /** The last column is shown only if some topics are not chosen, since the totals then hide the skew of the others. */
+    /**
+     * The last column is shown only if some topics are not chosen, since the totals then hide the skew of the others.
+     */
     private TextTable table() {
         String[] headings = {"BROKER", "RACK", "STATE", "REPLICAS", "LEADERS", "BYTES", "CHOSEN REPLICAS"};
         boolean choosesAll = source.layout().partitions().stream()

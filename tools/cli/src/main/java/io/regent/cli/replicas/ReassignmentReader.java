@@ -37,12 +37,17 @@ final class ReassignmentReader {
         this.json = json;
     }
 
-    /** Of the output of {@code kafka-reassign-partitions.sh --generate}, the present assignment; else the file's only one. */
+    /**
+     * Of the output of {@code kafka-reassign-partitions.sh --generate}, the present assignment; else the file's only
+     * one.
+     */
     static Reassignment current(Path file) {
         return read(file, "Current partition replica assignment");
     }
 
-    /** Of the output of {@code kafka-reassign-partitions.sh --generate}, the proposal; else the file's only assignment. */
+    /**
+     * Of the output of {@code kafka-reassign-partitions.sh --generate}, the proposal; else the file's only assignment.
+     */
     static Reassignment proposed(Path file) {
         Reassignment proposed = read(file, "Proposed partition reassignment configuration");
         if (proposed.logDirectory().isPresent()) {

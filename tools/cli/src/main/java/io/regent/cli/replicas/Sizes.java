@@ -31,7 +31,10 @@ record Sizes(
                 .withEach(each -> each.withBytes(logBytes.getOrDefault(each.id(), 0L)));
     }
 
-    /** The same layout with the replicas in failed directories. The file may cover only some topics, so another broker must list the partition. */
+    /**
+     * The same layout with the replicas in failed directories. The file may cover only some topics, so another broker
+     * must list the partition.
+     */
     Layout addOfflineReplicasTo(Layout layout) {
         return layout.withEach(each -> logBytes.containsKey(each.id())
                 ? each.withOffline(each.replicas()

@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Commands against a broker with ACLs. The user "nobody" has no rights. "viewer" may describe the cluster, the topic and the group
- * "billing". "owner" has the rights that the manual lists for changing the topic and the group "own".
+ * Commands against a broker with ACLs. The user "nobody" has no rights. "viewer" may describe the cluster, the topic
+ * and the group "billing". "owner" has the rights that the manual lists for changing the topic and the group "own".
  */
 @Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

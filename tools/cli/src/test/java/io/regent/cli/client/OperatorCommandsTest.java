@@ -49,7 +49,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The commands that change topics, groups and leaders, and reading while that happens. Only one test stops brokers, and never broker 1. */
+/**
+ * The commands that change topics, groups and leaders, and reading while that happens. Only one test stops brokers, and
+ * never broker 1.
+ */
 @Tag("thorough")
 class OperatorCommandsTest {
     /** The default of {@code offsets.topic.num.partitions}. */

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A script that was written for a released commit gets the same exit codes, and finds every field of {@code --json} and of a plan file. */
+/**
+ * A script that was written for a released commit gets the same exit codes, and finds every field of {@code --json} and
+ * of a plan file.
+ */
 @Tag("thorough")
 class PromisedJsonTest {
     /** The default of {@code offsets.topic.num.partitions}. */

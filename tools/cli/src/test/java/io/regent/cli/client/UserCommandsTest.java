@@ -33,7 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands against a broker with SCRAM and a ZooKeeper with ACLs. The commands' file has the login, but no {@code zookeeper.set.acl}. */
+/**
+ * Commands against a broker with SCRAM and a ZooKeeper with ACLs. The commands' file has the login, but no
+ * {@code zookeeper.set.acl}.
+ */
 @Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UserCommandsTest {

@@ -33,7 +33,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What variables and volumes come to: the start script runs with a {@code regent} that saves what it gets, and {@link Setup} reads that. */
+/**
+ * What variables and volumes come to: the start script runs with a {@code regent} that saves what it gets, and
+ * {@link Setup} reads that.
+ */
 class SetupTest {
     private static final Path CONTAINER = Path.of("../..", "dist", "container");
     private static final String ZOOKEEPER = "KAFKA_ZOOKEEPER_CONNECT=zk:2181";

@@ -308,7 +308,9 @@ class MigrateTest {
         cluster.refuses(EXPORT, "znode-unreadable");
     }
 
-    /** The command announces the ZooKeeper of the ACLs in the middle of its reads, and the test writes at that moment. */
+    /**
+     * The command announces the ZooKeeper of the ACLs in the middle of its reads, and the test writes at that moment.
+     */
     @Test
     void exportRefusesAClusterThatChangesWhileItIsRead() {
         StringWriter printed = new StringWriter();

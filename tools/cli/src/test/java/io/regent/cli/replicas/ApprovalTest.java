@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A plan has left [1, 4] to [3, 4] unsettled, broker 4 is dead, and the file that replaces the plan does not name the partition. */
+/**
+ * A plan has left [1, 4] to [3, 4] unsettled, broker 4 is dead, and the file that replaces the plan does not name the
+ * partition.
+ */
 class ApprovalTest {
     private static final Move OLD =
             new Move(new PartitionId("t", 0), TopicId.NONE, Replicas.of(1, 4), Replicas.of(3, 4), 0);

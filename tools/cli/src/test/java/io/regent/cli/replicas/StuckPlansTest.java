@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plans on bad days, with four brokers and {@code min.insync.replicas=2}. Each test leaves all of them live and unmarked. */
+/**
+ * Plans on bad days, with four brokers and {@code min.insync.replicas=2}. Each test leaves all of them live and
+ * unmarked.
+ */
 @Tag("thorough")
 class StuckPlansTest {
     @TempDir

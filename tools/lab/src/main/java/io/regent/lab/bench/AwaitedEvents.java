@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 /**
  * Waits until several events have all happened, and returns the time of the last one.
  *
- * <p>One thread. Waits no longer than the timeout, and stops as soon as the caller reports that an event can no longer happen.
+ * <p>One thread. Waits no longer than the timeout, and stops as soon as the caller reports that an event can no longer
+ * happen.
  */
 final class AwaitedEvents {
     private static final long CHECK_MS = 500;

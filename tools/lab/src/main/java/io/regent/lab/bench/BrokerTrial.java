@@ -9,8 +9,8 @@ import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Measures the death and the return of a broker that leads a third of the partitions: the time until the other brokers, or the
- * returned one, have received the changes.
+ * Measures the death and the return of a broker that leads a third of the partitions: the time until the other brokers,
+ * or the returned one, have received the changes.
  *
  * <p>One thread.
  */
@@ -47,7 +47,10 @@ record BrokerTrial(TestBed bed, Samples samples) {
         return began;
     }
 
-    /** Ends the broker without waiting for the controller. Returns, by partition, the lowest leader epoch after the elections. */
+    /**
+     * Ends the broker without waiting for the controller. Returns, by partition, the lowest leader epoch after the
+     * elections.
+     */
     int[] killWithoutWaiting(BenchBroker victim) {
         int[] minLeaderEpochs = leaderEpochsAfter(victim, new BitSet());
         victim.close();
@@ -73,8 +76,8 @@ record BrokerTrial(TestBed bed, Samples samples) {
     }
 
     /**
-     * The leader after the victim: the next replica that runs. It is in sync, as the brokers above {@link Catalog#LEADERS} never
-     * stop.
+     * The leader after the victim: the next replica that runs. It is in sync, as the brokers above
+     * {@link Catalog#LEADERS} never stop.
      */
     private BenchBroker nextLeader(BenchBroker victim, int partition) {
         for (int replica : bed.catalog().replicas(partition)) {

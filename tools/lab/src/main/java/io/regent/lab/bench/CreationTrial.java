@@ -18,8 +18,8 @@ record CreationTrial(TestBed bed) {
      * How long it took.
      *
      * @param responseNanos from the request to its response
-     * @param allSentNanos from the request until each broker has received each partition by UpdateMetadata, and each replica by
-     *     LeaderAndIsr
+     * @param allSentNanos from the request until each broker has received each partition by UpdateMetadata, and each
+     *     replica by LeaderAndIsr
      */
     record Times(long responseNanos, long allSentNanos) {}
 

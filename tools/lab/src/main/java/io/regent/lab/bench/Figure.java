@@ -2,7 +2,10 @@ package io.regent.lab.bench;
 
 import io.regent.lab.report.Numbers;
 
-/** What is measured of a controller, in the order of the report. Times are in milliseconds, memory in MB of 1,048,576 bytes. */
+/**
+ * What is measured of a controller, in the order of the report. Times are in milliseconds, memory in MB of 1,048,576
+ * bytes.
+ */
 enum Figure {
     COLD_CONTROLLER("coldRulerMs", "Takeover from a cold start: all brokers know the controller", Unit.MS),
     COLD_ALL_SENT("coldToldMs", "  all brokers know every partition", Unit.MS),

@@ -4,7 +4,10 @@ import io.regent.cli.common.Units;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Converts a size to the form that {@code -Xmx} takes. A size that already has that form keeps the JVM's meaning. Stateless. */
+/**
+ * Converts a size to the form that {@code -Xmx} takes. A size that already has that form keeps the JVM's meaning.
+ * Stateless.
+ */
 final class HeapSize implements ITypeConverter<String> {
     private static final long KIB = 1024;
 

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Makes a virtual machine get memory from its host before a node needs it. The host provides a page when it is first touched,
- * which is several times slower than reusing one that another process has just freed. The system that is measured first would
- * look slower.
+ * Makes a virtual machine get memory from its host before a node needs it. The host provides a page when it is first
+ * touched, which is several times slower than reusing one that another process has just freed. The system that is
+ * measured first would look slower.
  *
  * <p>Any thread.
  */

@@ -29,7 +29,9 @@ final class Samples {
         return Collections.unmodifiableList(values.getOrDefault(figure, List.of()));
     }
 
-    /** The latest value of each time that was added since {@link #counts} had returned {@code since}, with its label. */
+    /**
+     * The latest value of each time that was added since {@link #counts} had returned {@code since}, with its label.
+     */
     String newTimes(Map<Figure, Integer> since) {
         return values.entrySet().stream()
                 .filter(entry -> entry.getKey().unit() == Figure.Unit.MS

@@ -8,9 +8,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 
 /**
- * Measures how a standby follows changes: while a broker that leads a third of the partitions dies and returns, the time until
- * the standby's topic cache is current again, and how many znodes it reads. Then the standby takes over shortly after another
- * such death.
+ * Measures how a standby follows changes: while a broker that leads a third of the partitions dies and returns, the
+ * time until the standby's topic cache is current again, and how many znodes it reads. Then the standby takes over
+ * shortly after another such death.
  *
  * <p>One thread.
  */

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures takeovers, from a cold start and by a standby: the time until every broker has received the new controller and all
- * partitions.
+ * Measures takeovers, from a cold start and by a standby: the time until every broker has received the new controller
+ * and all partitions.
  *
  * <p>One thread.
  */
@@ -23,7 +23,10 @@ record TakeoverTrial(TestBed bed, Samples samples) {
         start(node, Figure.COLD_CONTROLLER, Figure.COLD_ALL_SENT);
     }
 
-    /** Ends the controller and all brokers at once, and restarts the brokers when all sessions have ended. ZooKeeper keeps running. */
+    /**
+     * Ends the controller and all brokers at once, and restarts the brokers when all sessions have ended. ZooKeeper
+     * keeps running.
+     */
     void cutPower() {
         CompletableFuture<Long> gone = bed.znodeEvents().deletion(ControllerZnode.PATH);
         bed.nodes().killAll();

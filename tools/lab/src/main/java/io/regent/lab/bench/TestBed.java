@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * The environment of a measured controller: a ZooKeeper filled with a cluster, simulated brokers, and a watch for the znodes of
- * controllers and brokers.
+ * The environment of a measured controller: a ZooKeeper filled with a cluster, simulated brokers, and a watch for the
+ * znodes of controllers and brokers.
  *
  * <p>One thread.
  */

@@ -15,8 +15,8 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
 /**
- * Compares the last state that each broker received of each partition with ZooKeeper, so that no controller is fast by sending
- * wrong states.
+ * Compares the last state that each broker received of each partition with ZooKeeper, so that no controller is fast by
+ * sending wrong states.
  *
  * <p>One thread.
  */

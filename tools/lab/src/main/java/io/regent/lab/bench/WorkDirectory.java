@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The directory for the files of ZooKeeper and the nodes. By default it is in memory, if the system has {@code /dev/shm}, so that
- * other processes' disk access does not distort the figures.
+ * The directory for the files of ZooKeeper and the nodes. By default it is in memory, if the system has
+ * {@code /dev/shm}, so that other processes' disk access does not distort the figures.
  *
  * <p>One thread. What it created is deleted when the JVM ends, after the nodes' own files.
  */

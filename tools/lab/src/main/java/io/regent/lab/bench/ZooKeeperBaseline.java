@@ -86,7 +86,9 @@ record ZooKeeperBaseline(Catalog catalog, CuratorFramework client) {
         calls.await();
     }
 
-    /** A controller's multis check {@code /controller_epoch}. It does not exist yet, so check the parent of the topics. */
+    /**
+     * A controller's multis check {@code /controller_epoch}. It does not exist yet, so check the parent of the topics.
+     */
     private static List<Op> guarded() {
         List<Op> batch = new ArrayList<>(BATCH + 1);
         batch.add(Op.check(TopicZnode.PARENT, 0));

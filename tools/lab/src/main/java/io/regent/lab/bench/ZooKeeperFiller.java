@@ -23,7 +23,8 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 
 /**
- * Fills an empty ZooKeeper with the znodes of a Kafka 3.9 cluster: topics with ids, assignments, states and configurations.
+ * Fills an empty ZooKeeper with the znodes of a Kafka 3.9 cluster: topics with ids, assignments, states and
+ * configurations.
  *
  * <p>One thread.
  */
@@ -31,7 +32,8 @@ public final class ZooKeeperFiller {
     public static final String CLUSTER_ID = "regent-benchmark-0000w";
 
     /**
-     * ZooKeeper accepts requests of up to 1 MB ({@code jute.maxbuffer}); the create of a partition state takes about 250 bytes.
+     * ZooKeeper accepts requests of up to 1 MB ({@code jute.maxbuffer}); the create of a partition state takes about
+     * 250 bytes.
      */
     private static final int MULTI_BYTES = 300_000;
 

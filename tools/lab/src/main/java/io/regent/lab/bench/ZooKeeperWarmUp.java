@@ -15,9 +15,9 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Sends a new ZooKeeper all kinds of requests that brokers and controllers send, many times, before anything is measured. In a
- * ZooKeeper that has served a cluster for days the JIT has compiled all of this code. In one that has only been filled, it would
- * compile the code for sessions, registrations and elections during the measurements.
+ * Sends a new ZooKeeper all kinds of requests that brokers and controllers send, many times, before anything is
+ * measured. In a ZooKeeper that has served a cluster for days the JIT has compiled all of this code. In one that has
+ * only been filled, it would compile the code for sessions, registrations and elections during the measurements.
  *
  * <p>One thread. Leaves no znode behind.
  *
@@ -66,7 +66,8 @@ record ZooKeeperWarmUp(CuratorFramework client, String connect) {
     }
 
     /**
-     * The requests of a controller's term: election, reads, a commit, a refused commit, and the deletion of {@code /controller}.
+     * The requests of a controller's term: election, reads, a commit, a refused commit, and the deletion of
+     * {@code /controller}.
      */
     private static void runTerm(ZooKeeper zooKeeper) throws KeeperException, InterruptedException {
         zooKeeper.multi(List.of(

@@ -32,7 +32,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code regent compare}: what KRaft would change, measured on this machine. Its subcommands measure one thing each in depth. */
+/**
+ * {@code regent compare}: what KRaft would change, measured on this machine. Its subcommands measure one thing each in
+ * depth.
+ */
 @Command(
         name = "compare",
         description = {

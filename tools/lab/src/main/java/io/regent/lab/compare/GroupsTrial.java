@@ -21,7 +21,10 @@ import org.apache.kafka.common.TopicPartition;
 final class GroupsTrial {
     private static final ClusterShape ONE_BROKER = new ClusterShape(1, 1, 1, false, false, false, Map.of(), false);
 
-    /** Enough groups to reach all partitions of {@code __consumer_offsets}, so that neither they nor classes are loaded later. */
+    /**
+     * Enough groups to reach all partitions of {@code __consumer_offsets}, so that neither they nor classes are loaded
+     * later.
+     */
     private static final GroupCrowd.Shape WARM_UP = new GroupCrowd.Shape("warm-up", 1, 500, 1);
 
     private static final Duration TOPIC_TIMEOUT = Duration.ofMinutes(3);

@@ -18,7 +18,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.requests.MetadataResponse;
 
-/** Reads {@link StoredMetadata}: from ZooKeeper where its address is known, and otherwise from a broker. Writes nothing. */
+/**
+ * Reads {@link StoredMetadata}: from ZooKeeper where its address is known, and otherwise from a broker. Writes nothing.
+ */
 final class MetadataReader {
     private static final int TIMEOUT_MS = 10_000;
 

@@ -22,7 +22,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.Utils;
 
-/** Takes one system through the comparison. An error becomes part of its result, so that the others are still measured. Run once. */
+/**
+ * Takes one system through the comparison. An error becomes part of its result, so that the others are still measured.
+ * Run once.
+ */
 final class SystemTrial {
     static final int BROKERS = 3;
     static final Duration IDLE = Duration.ofSeconds(5);

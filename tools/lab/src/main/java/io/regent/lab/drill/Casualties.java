@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
  *
  * @param victim the chosen broker
  * @param site the victim, and the nodes that fail with it
- * @param zooKeeperLeader the server that leads before the loss of a host or a rack; empty for other faults, and in KRaft mode
+ * @param zooKeeperLeader the server that leads before the loss of a host or a rack; empty for other faults, and in
+ *     KRaft mode
  */
 record Casualties(BrokerAddress victim, Site site, OptionalInt zooKeeperLeader) {
     static Casualties of(BrokerAddress victim) {

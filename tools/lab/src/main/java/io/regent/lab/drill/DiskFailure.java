@@ -4,8 +4,8 @@ import io.regent.lab.drill.system.BrokerAddress;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes a log directory of a running broker fail, and waits until other brokers lead the partitions in it. The broker keeps
- * running with its other log directory.
+ * Makes a log directory of a running broker fail, and waits until other brokers lead the partitions in it. The broker
+ * keeps running with its other log directory.
  *
  * <p>Run once, by the drill's thread.
  */

@@ -250,7 +250,10 @@ public final class Drill {
                 : setup.prepare(choose(who, before, before.controller()).id());
     }
 
-    /** After a cut, the producer may wait for TCP to retransmit long after the cluster has healed. That wait is no part of the next fault. */
+    /**
+     * After a cut, the producer may wait for TCP to retransmit long after the cluster has healed. That wait is no part
+     * of the next fault.
+     */
     private void awaitProducer(WriteLedger ledger) {
         ledger.killed(System.nanoTime());
         if (!waiter.await(
@@ -357,7 +360,10 @@ public final class Drill {
                 applications.results());
     }
 
-    /** The longest gap of each partition, without the gaps that the drill itself causes between faults by moving leaders. */
+    /**
+     * The longest gap of each partition, without the gaps that the drill itself causes between faults by moving
+     * leaders.
+     */
     private List<Long> longestGaps(List<RoundResult> rounds) {
         List<List<Long>> byRound =
                 rounds.stream().map(RoundResult::longestGapsNanos).toList();

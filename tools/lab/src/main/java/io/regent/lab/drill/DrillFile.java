@@ -21,8 +21,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * A drill described in a file: one line per fault, in sequence, and lines with options for the whole drill. The syntax is
- * that of the command line.
+ * A drill described in a file: one line per fault, in sequence, and lines with options for the whole drill. The syntax
+ * is that of the command line.
  *
  * <p>Immutable; any thread.
  *
@@ -128,7 +128,10 @@ record DrillFile(String name, List<DrillLine> lines) {
                 .orElse(failure);
     }
 
-    /** A refusal of the brokers' settings, with the first line that has a key and a value that it names; empty if none has. */
+    /**
+     * A refusal of the brokers' settings, with the first line that has a key and a value that it names; empty if none
+     * has.
+     */
     Optional<CommandFailure> withLineOfSetting(ConfigException refusal) {
         String message = refusal.getMessage();
         return lines.stream()

@@ -34,8 +34,8 @@ import org.apache.curator.framework.CuratorFramework;
 /**
  * One fault with its timeline, until it is undone and all replicas are in sync again.
  *
- * <p>Run once, by the drill's thread. The watches of the connection and of the controller add to the timeline from their own
- * threads.
+ * <p>Run once, by the drill's thread. The watches of the connection and of the controller add to the timeline from
+ * their own threads.
  */
 final class DrillRound implements Scene {
     /** A gap of up to this many intervals between records is normal jitter in a healthy cluster. */

@@ -10,8 +10,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
 /**
- * Adds ZooKeeper's own election to a timeline, and the moment from which ZooKeeper accepts writes. It asks only the servers that
- * survive the fault, on a thread of its own, so it delays no other measurement.
+ * Adds ZooKeeper's own election to a timeline, and the moment from which ZooKeeper accepts writes. It asks only the
+ * servers that survive the fault, on a thread of its own, so it delays no other measurement.
  */
 final class EnsembleMarks implements AutoCloseable {
     /** The resolution of the marks, which is also that of a gap between writes. */

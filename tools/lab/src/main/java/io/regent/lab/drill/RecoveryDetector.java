@@ -21,7 +21,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Detects how far a cluster has recovered from one fault, and marks each stage on the timeline. Used by the drill's thread. */
+/**
+ * Detects how far a cluster has recovered from one fault, and marks each stage on the timeline. Used by the drill's
+ * thread.
+ */
 final class RecoveryDetector {
 
     /** How many partition numbers fit on one line of a timeline. */
@@ -93,7 +96,9 @@ final class RecoveryDetector {
         return partition.writableAgainNanos() != 0;
     }
 
-    /** The producer still waits for the silent broker, so a direct write tests whether the new leaders accept writes. */
+    /**
+     * The producer still waits for the silent broker, so a direct write tests whether the new leaders accept writes.
+     */
     private void writeToNewLeaders(BrokerView metadata) {
         Map<BrokerAddress, List<PartitionLedger>> byLeader = new HashMap<>();
         for (PartitionLedger ledger : context.ledger().partitions()) {
@@ -132,8 +137,9 @@ final class RecoveryDetector {
     }
 
     /**
-     * Marks the partitions that have accepted a write since the last call, grouped by leader. Returns whether all of them have.
-     * Partitions that the victim only followed count as well: their writes wait until the victim leaves the ISR.
+     * Marks the partitions that have accepted a write since the last call, grouped by leader. Returns whether all of
+     * them have. Partitions that the victim only followed count as well: their writes wait until the victim leaves the
+     * ISR.
      */
     private boolean markWritable(BrokerView metadata) {
         SortedMap<Integer, List<PartitionLedger>> newByLeader = new TreeMap<>();

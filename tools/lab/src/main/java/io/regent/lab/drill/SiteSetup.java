@@ -22,8 +22,9 @@ import java.util.stream.Collectors;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Prepares the loss of a host or a rack, so that each round measures the same case. A loss leaves the controller, ZooKeeper's leader
- * and all sessions on the survivors, so without this the next round would be another, often easier one.
+ * Prepares the loss of a host or a rack, so that each round measures the same case. A loss leaves the controller,
+ * ZooKeeper's leader and all sessions on the survivors, so without this the next round would be another, often easier
+ * one.
  *
  * <p>Only the drill's thread uses it.
  *
@@ -62,7 +63,10 @@ record SiteSetup(DrillContext context, LostSite fault, BrokerView before) {
         return prepare(roles.controller() ? controller : site.brokers().getFirst());
     }
 
-    /** Moves the brokers' sessions to the site of this broker, which is the worst case, and the drill's own session away from it. */
+    /**
+     * Moves the brokers' sessions to the site of this broker, which is the worst case, and the drill's own session away
+     * from it.
+     */
     Casualties prepare(int broker) {
         Site site = siteOf(broker);
         if (context.controllerWatch().isEmpty()) {

@@ -12,8 +12,8 @@ import java.util.OptionalLong;
  * @param fault what happens
  * @param victim which broker it hits
  * @param rounds how often
- * @param pauseMs wait before each round, after the cluster is healthy: the JIT still compiles the code of a broker that has just
- *     started
+ * @param pauseMs wait before each round, after the cluster is healthy: the JIT still compiles the code of a broker that
+ *     has just started
  * @param expectedMs how long a partition may wait for a write, if the user knows better than the rules
  * @param failingDisks whether a log directory of the victim fails before some of the rounds
  */

@@ -14,7 +14,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows a drill on a terminal: the timeline, and below it one row for each partition with its writes in the last five seconds.
+ * Shows a drill on a terminal: the timeline, and below it one row for each partition with its writes in the last five
+ * seconds.
  *
  * <p>As {@link DrillView} says. Moves the cursor only within the lines that it has drawn.
  */

@@ -17,7 +17,10 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.utils.Utils;
 
-/** Finds the coordinator of a group. Each attempt asks another broker, so that a failed one delays only one attempt. One thread. */
+/**
+ * Finds the coordinator of a group. Each attempt asks another broker, so that a failed one delays only one attempt. One
+ * thread.
+ */
 public final class CoordinatorLookup {
     private static final int TIMEOUT_MS = 2_000;
 

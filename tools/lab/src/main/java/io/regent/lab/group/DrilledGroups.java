@@ -24,11 +24,13 @@ import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
 
 /**
- * The two consumer groups of a drill, which have the same coordinator. The members of the steady group never change, so none may lose a
- * partition. In the changing group a member joins or leaves whenever the group has settled, so that faults hit rebalances.
+ * The two consumer groups of a drill, which have the same coordinator. The members of the steady group never change, so
+ * none may lose a partition. In the changing group a member joins or leaves whenever the group has settled, so that
+ * faults hit rebalances.
  *
- * <p>One thread of its own sends all requests, one at a time. After a failure it therefore knows exactly what each member has learned,
- * and compares that with the next coordinator's description before a heartbeat can repair a loss. The drill's thread calls all methods.
+ * <p>One thread of its own sends all requests, one at a time. After a failure it therefore knows exactly what each
+ * member has learned, and compares that with the next coordinator's description before a heartbeat can repair a loss.
+ * The drill's thread calls all methods.
  */
 public final class DrilledGroups implements AutoCloseable {
     public static final String DESCRIPTION =

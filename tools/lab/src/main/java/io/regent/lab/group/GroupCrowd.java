@@ -29,11 +29,15 @@ import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Many simulated members that join their groups at once, in a cluster of one broker. Like Kafka's consumers, they acknowledge an
- * assignment immediately, and otherwise keep the heartbeat interval that the broker asks for. One thread calls its methods.
+ * Many simulated members that join their groups at once, in a cluster of one broker. Like Kafka's consumers, they
+ * acknowledge an assignment immediately, and otherwise keep the heartbeat interval that the broker asks for. One thread
+ * calls its methods.
  */
 public final class GroupCrowd implements AutoCloseable {
-    /** The members share this many connections, each with one request at a time: enough for a broker to batch its writes. */
+    /**
+     * The members share this many connections, each with one request at a time: enough for a broker to batch its
+     * writes.
+     */
     public static final int CONNECTIONS = 64;
 
     /** The default of {@code retry.backoff.ms}. */
@@ -139,7 +143,10 @@ public final class GroupCrowd implements AutoCloseable {
         }
     }
 
-    /** @throws CommandFailure if a heartbeat has failed, a member has lost a partition, or a partition has had two owners */
+    /**
+     * @throws CommandFailure if a heartbeat has failed, a member has lost a partition, or a partition has had two
+     *     owners
+     */
     public void verify() {
         GroupVerdict verdict = new GroupVerdict(
                 Map.copyOf(figures.asMap()),

@@ -12,7 +12,10 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 
-/** Simulated members that share one topic, and the checks of what their coordinator tells them. It does no IO. Thread-safe. */
+/**
+ * Simulated members that share one topic, and the checks of what their coordinator tells them. It does no IO.
+ * Thread-safe.
+ */
 final class SimulatedGroup {
     /** After these errors, a member must give up its partitions and join again. */
     private static final Set<Errors> FENCING =
@@ -24,7 +27,10 @@ final class SimulatedGroup {
     private final AtomicLongMap<GroupFigure> figures;
     private final List<SimulatedMember> members = new ArrayList<>();
 
-    /** Whether the group has settled since a member last joined or left. From then on, no partition has a reason to move. */
+    /**
+     * Whether the group has settled since a member last joined or left. From then on, no partition has a reason to
+     * move.
+     */
     private boolean hasSettled;
 
     SimulatedGroup(String id, int size, String topic, int partitions, AtomicLongMap<GroupFigure> figures) {
@@ -106,7 +112,10 @@ final class SimulatedGroup {
                         .sum());
     }
 
-    /** Equal epochs are not enough: a coordinator may admit members at the old epoch, and compute their assignments later. */
+    /**
+     * Equal epochs are not enough: a coordinator may admit members at the old epoch, and compute their assignments
+     * later.
+     */
     private boolean isEvenlyAssigned() {
         int epoch = members.getFirst().epoch();
         if (!members.stream()
@@ -118,7 +127,10 @@ final class SimulatedGroup {
         return sizes.getSum() == partitions && sizes.getMax() - sizes.getMin() <= 1;
     }
 
-    /** Counts the members whose assignments a coordinator has lost. No heartbeat may have been sent since it described the group. */
+    /**
+     * Counts the members whose assignments a coordinator has lost. No heartbeat may have been sent since it described
+     * the group.
+     */
     synchronized void compareWith(ConsumerGroupDescribeResponseData.DescribedGroup stored) {
         Errors error = Errors.forCode(stored.errorCode());
         if (error != Errors.NONE && error != Errors.GROUP_ID_NOT_FOUND) {

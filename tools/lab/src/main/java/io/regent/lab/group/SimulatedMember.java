@@ -10,8 +10,9 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 
 /**
- * A member of a consumer group (KIP-848) that reads no records, and so accepts each assignment at once. Like Kafka's consumer, it sends
- * only the fields that have changed, and all of them after a failure. It does no IO; its group's lock guards it.
+ * A member of a consumer group (KIP-848) that reads no records, and so accepts each assignment at once. Like Kafka's
+ * consumer, it sends only the fields that have changed, and all of them after a failure. It does no IO; its group's
+ * lock guards it.
  */
 final class SimulatedMember {
     private static final int JOIN_EPOCH = 0;
@@ -66,7 +67,10 @@ final class SimulatedMember {
         isInDoubt = false;
     }
 
-    /** Whether a coordinator knows all that this member has learned. Only a member's own heartbeats change its current assignment. */
+    /**
+     * Whether a coordinator knows all that this member has learned. Only a member's own heartbeats change its current
+     * assignment.
+     */
     boolean isKnownIn(ConsumerGroupDescribeResponseData.DescribedGroup group) {
         return !hasJoined()
                 || group.members().stream()

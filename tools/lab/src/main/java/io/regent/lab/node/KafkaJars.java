@@ -13,7 +13,8 @@ import java.util.Map;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Downloads Apache Kafka with Maven, for commands that are given no Kafka distribution. Only a clone of the sources can do that.
+ * Downloads Apache Kafka with Maven, for commands that are given no Kafka distribution. Only a clone of the sources can
+ * do that.
  *
  * <p>One thread. Downloads each version once.
  */

@@ -22,7 +22,10 @@ import javax.management.remote.JMXServiceURL;
  * <p>One thread. The node needs no JVM flag for it: the attach API starts its local JMX agent.
  */
 public final class NodeBeans implements AutoCloseable {
-    /** A connection ends with its node. The periodic check would print a warning about each node that a drill has killed. */
+    /**
+     * A connection ends with its node. The periodic check would print a warning about each node that a drill has
+     * killed.
+     */
     private static final Map<String, Long> NO_CONNECTION_CHECKS =
             Map.of("jmx.remote.x.client.connection.check.period", 0L);
 

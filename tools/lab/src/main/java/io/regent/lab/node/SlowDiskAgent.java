@@ -17,7 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /**
- * The part of {@link SlowDisks} that runs in a node's JVM. It is on the boot class path there, so it can use only the JDK.
+ * The part of {@link SlowDisks} that runs in a node's JVM. It is on the boot class path there, so it can use only the
+ * JDK.
  *
  * <p>Any thread may call it. Each operation looks at the file of rules, so that a new rule holds at once.
  */
@@ -96,7 +97,8 @@ public final class SlowDiskAgent {
     }
 
     /**
-     * The changed classes call this before each operation on a file. As in the kernel, an interrupt does not end the wait.
+     * The changed classes call this before each operation on a file. As in the kernel, an interrupt does not end the
+     * wait.
      *
      * @param path null for a file without a name, such as the standard output
      */

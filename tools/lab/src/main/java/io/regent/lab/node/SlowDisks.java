@@ -24,12 +24,13 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Delays or stalls the access to files in the JVMs of nodes: brokers of Regent or Kafka, and ZooKeeper servers. It needs no privileges.
+ * Delays or stalls the access to files in the JVMs of nodes: brokers of Regent or Kafka, and ZooKeeper servers. It
+ * needs no privileges.
  *
- * <p>A Java agent changes the JDK's classes for files, so that a thread waits below all locks of the node, as it would in the kernel.
- * The nodes share one file of rules, each of which names a directory. A change takes effect at once, or within 20 ms for operations
- * that already wait, and outlasts a restart of the node. Opening, renaming and deleting files, mapped files and Netty's native
- * sendfile are not delayed.
+ * <p>A Java agent changes the JDK's classes for files, so that a thread waits below all locks of the node, as it would
+ * in the kernel. The nodes share one file of rules, each of which names a directory. A change takes effect at once, or
+ * within 20 ms for operations that already wait, and outlasts a restart of the node. Opening, renaming and deleting
+ * files, mapped files and Netty's native sendfile are not delayed.
  *
  * <p>One thread.
  */

@@ -40,9 +40,9 @@ public record StoredLogs(Path directory) {
     private static final Pattern PARTITION = Pattern.compile("(?!__cluster_metadata-).+-\\d+");
 
     /**
-     * Leaves the logs as a power cut can: each loses the second half of the bytes after its recovery point, usually within a batch.
-     * Only the active segment is truncated, as a broker flushes a segment when it rolls, which the checkpoint shows only later. Indexes
-     * and checkpoints stay, and may point beyond the end.
+     * Leaves the logs as a power cut can: each loses the second half of the bytes after its recovery point, usually
+     * within a batch. Only the active segment is truncated, as a broker flushes a segment when it rolls, which the
+     * checkpoint shows only later. Indexes and checkpoints stay, and may point beyond the end.
      *
      * @return the number of bytes that were removed
      */
@@ -76,7 +76,10 @@ public record StoredLogs(Path directory) {
         }
     }
 
-    /** Passes on each complete batch of a topic with its partition. It reads in large chunks: a batch is valid only during the call. */
+    /**
+     * Passes on each complete batch of a topic with its partition. It reads in large chunks: a batch is valid only
+     * during the call.
+     */
     public void scan(String topic, int partitions, ObjIntConsumer<RecordBatch> batches) {
         ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
         try {

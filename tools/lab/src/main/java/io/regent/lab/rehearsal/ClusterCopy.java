@@ -24,7 +24,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A copy of the brokers of a local cluster. It listens on other ports, so that no client of the cluster writes to it by mistake.
+ * A copy of the brokers of a local cluster. It listens on other ports, so that no client of the cluster writes to it by
+ * mistake.
  *
  * <p>One thread. It only reads the cluster's own files.
  */
@@ -126,7 +127,10 @@ final class ClusterCopy {
         }
     }
 
-    /** Follows links, so that nothing in the copy leads to the original. Keeps the files' times, on which retention can depend. */
+    /**
+     * Follows links, so that nothing in the copy leads to the original. Keeps the files' times, on which retention can
+     * depend.
+     */
     private static void copyTree(Path from, Path to) {
         try (Stream<Path> paths = Files.walk(from, FileVisitOption.FOLLOW_LINKS)) {
             for (Path path : paths.toList()) {

@@ -20,7 +20,10 @@ public final class Fields {
         return NONE.with(key, value);
     }
 
-    /** @param value a string, number, boolean, {@code Fields} or a list of these; an empty {@link Optional} omits the field */
+    /**
+     * @param value a string, number, boolean, {@code Fields} or a list of these; an empty {@link Optional} omits the
+     *     field
+     */
     public Fields with(String key, Object value) {
         if (value instanceof Optional<?> optional) {
             return optional.map(present -> with(key, present)).orElse(this);

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /**
- * A timeline with a lane for each broker or partition. Positions are percentages and each text has a cell of its own, so
- * that nothing overlaps at any width, however close two events are.
+ * A timeline with a lane for each broker or partition. Positions are percentages and each text has a cell of its own,
+ * so that nothing overlaps at any width, however close two events are.
  *
  * <p>One thread. Times are in milliseconds; the fault is at 0.
  */

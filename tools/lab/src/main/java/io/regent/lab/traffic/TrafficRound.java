@@ -24,7 +24,10 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Measures each {@link TrafficFigure} once, with Kafka's Java clients, on a topic that {@link #close} deletes. One thread. */
+/**
+ * Measures each {@link TrafficFigure} once, with Kafka's Java clients, on a topic that {@link #close} deletes. One
+ * thread.
+ */
 final class TrafficRound implements AutoCloseable {
     private static final int PARTITIONS = 6;
     private static final byte[] VALUE = new byte[1_000];

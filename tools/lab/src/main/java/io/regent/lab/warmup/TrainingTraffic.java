@@ -20,8 +20,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Writes and reads records in each of the ways that take different branches in a broker. The optimizing compiler omits a branch that
- * the archived profile lacks, and has to compile the method again when it occurs.
+ * Writes and reads records in each of the ways that take different branches in a broker. The optimizing compiler omits
+ * a branch that the archived profile lacks, and has to compile the method again when it occurs.
  *
  * <p>One thread.
  */
@@ -69,7 +69,8 @@ final class TrainingTraffic {
     }
 
     /**
-     * Writes for about this time, and in every shape and codec at least once. Consumers read along, and again from the start.
+     * Writes for about this time, and in every shape and codec at least once. Consumers read along, and again from the
+     * start.
      *
      * @param codecs small writes use the first
      * @throws CommandFailure if a write fails, or a record is not read

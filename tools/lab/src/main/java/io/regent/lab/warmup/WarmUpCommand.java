@@ -14,12 +14,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code regent warm-up}: has a small cluster go through a drill and serve traffic in this JVM, so that the JVM can archive the classes and profiles that
- * a start, a failover and the data path need. {@code regent prepare} runs it. Not for users.
+ * {@code regent warm-up}: has a small cluster go through a drill and serve traffic in this JVM, so that the JVM can
+ * archive the classes and profiles that a start, a failover and the data path need. {@code regent prepare} runs it. Not
+ * for users.
  */
 @Command(name = "warm-up", hidden = true, description = "Load the classes that other commands use, for regent prepare.")
 public final class WarmUpCommand implements Callable<Integer> {
-    /** The first is of a broker that this JVM replaces as the controller, the second of one that it runs and starts again. */
+    /**
+     * The first is of a broker that this JVM replaces as the controller, the second of one that it runs and starts
+     * again.
+     */
     private static final int KILLS = 2;
 
     /** Times, not counts, so that a slow machine does not take longer to prepare. */

@@ -25,7 +25,9 @@ class SlowDisksTest {
 
     private Process writer;
 
-    /** Changes a file of the directory {@code data} in each way, and creates a file with the name of each finished step. */
+    /**
+     * Changes a file of the directory {@code data} in each way, and creates a file with the name of each finished step.
+     */
     static final class Writer {
         private Writer() {}
 

@@ -10,8 +10,9 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * The replicas that reassignments are adding. Immutable.
  *
- * <p>Announcements do not name them, so there are two sources. Comparing announcements finds a replica at the moment it is added. The
- * controller's list is some seconds late, but also has the reassignments that began before this node started.
+ * <p>Announcements do not name them, so there are two sources. Comparing announcements finds a replica at the moment it
+ * is added. The controller's list is some seconds late, but also has the reassignments that began before this node
+ * started.
  */
 record AddedReplicas(Map<TopicPartition, List<Integer>> brokers) {
     static final AddedReplicas NONE = new AddedReplicas(Map.of());
@@ -22,7 +23,9 @@ record AddedReplicas(Map<TopicPartition, List<Integer>> brokers) {
         return new AddedReplicas(brokers);
     }
 
-    /** A replica counts as added from the change that assigns it to an existing partition until it first joins the ISR. */
+    /**
+     * A replica counts as added from the change that assigns it to an existing partition until it first joins the ISR.
+     */
     AddedReplicas after(List<Change> changes) {
         Map<TopicPartition, List<Integer>> next = new HashMap<>(brokers);
         for (Change change : changes) {

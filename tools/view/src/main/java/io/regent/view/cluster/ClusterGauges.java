@@ -5,7 +5,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
-/** The partitions of the whole cluster that refuse writes, as this node sees them; NaN while that is not known. Thread-safe. */
+/**
+ * The partitions of the whole cluster that refuse writes, as this node sees them; NaN while that is not known.
+ * Thread-safe.
+ */
 final class ClusterGauges implements AutoCloseable {
     private static final String LEADERLESS = "LeaderlessPartitionCount";
     private static final String BELOW_MIN_ISR = "UnderMinIsrPartitionCount";

@@ -23,10 +23,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * Follows what the controller announces, and remembers the last changes. A broker that this node suspects does not count as live,
- * although the controller announces it for as long as it leads a partition that no other replica can take over.
+ * Follows what the controller announces, and remembers the last changes. A broker that this node suspects does not
+ * count as live, although the controller announces it for as long as it leads a partition that no other replica can
+ * take over.
  *
- * <p>Snapshots are compared on a thread of its own, so that the controller's requests do not wait for it. Any thread may read.
+ * <p>Snapshots are compared on a thread of its own, so that the controller's requests do not wait for it. Any thread
+ * may read.
  */
 final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
     /**

@@ -28,7 +28,8 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Writes the cluster as JSON. docs/reference/cluster-json.md describes each field; fields are added, and never changed or removed.
+ * Writes the cluster as JSON. docs/reference/cluster-json.md describes each field; fields are added, and never changed
+ * or removed.
  *
  * <p>Any thread. Times are in milliseconds since 1970.
  */

@@ -19,7 +19,10 @@ public final class JsonValues {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** @param value maps, collections, numbers, booleans and optionals (empty is null); any other value is written as its text */
+    /**
+     * @param value maps, collections, numbers, booleans and optionals (empty is null); any other value is written as
+     *     its text
+     */
     public static void write(JsonGenerator json, Object value) throws IOException {
         switch (value) {
             case null -> json.writeNull();

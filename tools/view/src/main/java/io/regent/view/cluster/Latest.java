@@ -7,16 +7,21 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Caches a value that is expensive for the broker to compute. It is refreshed only when read, at most every two seconds, and one
- * refresh at a time. Any thread.
+ * Caches a value that is expensive for the broker to compute. It is refreshed only when read, at most every two
+ * seconds, and one refresh at a time. Any thread.
  */
 final class Latest<T> {
     static final long INTERVAL_MS = 2_000;
 
-    /** An older value counts as not known. This bridges a refresh that fails during a failover, or waits for a broker that hangs. */
+    /**
+     * An older value counts as not known. This bridges a refresh that fails during a failover, or waits for a broker
+     * that hangs.
+     */
     static final long MAX_AGE_MS = 6_000;
 
-    /** Long enough for a healthy broker, so that a single request gets the current value. The page polls every 250 ms. */
+    /**
+     * Long enough for a healthy broker, so that a single request gets the current value. The page polls every 250 ms.
+     */
     private static final long WAIT_MS = 100;
 
     /** Without a value, a request waits until connections are open too, but still gets its response within a second. */

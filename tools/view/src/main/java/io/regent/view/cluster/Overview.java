@@ -18,13 +18,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
 /**
- * The partitions of one snapshot, counted, and in the order in which people want to see them: the worst condition first, then
- * internal topics last, then by name. Immutable; any thread.
+ * The partitions of one snapshot, counted, and in the order in which people want to see them: the worst condition
+ * first, then internal topics last, then by name. Immutable; any thread.
  *
  * @param added the replicas that announcements have added, and that have not been in sync yet
  * @param topics in that order
  * @param troubled the unhealthy partitions, worst first
- * @param belowMinIsr how many partitions have a leader but refuse {@code acks=all}; empty if that depends on settings that are not known
+ * @param belowMinIsr how many partitions have a leader but refuse {@code acks=all}; empty if that depends on settings
+ *     that are not known
  * @param underReplicated how many have a live leader, and lack a live replica in their ISR or are below their minimum
  * @param copying how many of those are only {@link Condition#COPYING}
  * @param uncertainTopics the topics with a partition that {@link Row#isUncertain}

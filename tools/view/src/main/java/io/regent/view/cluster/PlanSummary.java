@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A plan as operators see it: what commands have stored, combined with what the controller has reported. {@code /cluster} and the
- * {@code regent replicas} commands both describe the plan by this class, so that they agree. Immutable.
+ * A plan as operators see it: what commands have stored, combined with what the controller has reported.
+ * {@code /cluster} and the {@code regent replicas} commands both describe the plan by this class, so that they agree.
+ * Immutable.
  *
  * @param hasRegentController false while there is no controller, or it is Apache Kafka's; the plan waits then
  * @param foreignRates the rates of other clients, the lowest first; empty if they are not known

@@ -9,7 +9,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Which node was the controller when, as this node learned it. {@link #refresh} is cheap and may be called often, by any thread.
+ * Which node was the controller when, as this node learned it. {@link #refresh} is cheap and may be called often, by
+ * any thread.
  *
  * <p>Its own terms come with their stages. Of others it knows what {@code /controller} said.
  */

@@ -6,7 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Collects samples and writes them in Prometheus' text format, version 0.0.4: each metric once, with all of its samples.
+ * Collects samples and writes them in Prometheus' text format, version 0.0.4: each metric once, with all of its
+ * samples.
  *
  * <p>One thread.
  */

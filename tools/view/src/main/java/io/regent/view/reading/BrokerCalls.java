@@ -29,8 +29,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
- * Asks several brokers at the same time, each on a connection and a thread of its own, and continues without those that are late.
- * A late broker gets no other request until it has responded or timed out.
+ * Asks several brokers at the same time, each on a connection and a thread of its own, and continues without those that
+ * are late. A late broker gets no other request until it has responded or timed out.
  *
  * <p>One thread at a time may {@link #ask}; any thread may {@link #release}.
  */

@@ -44,7 +44,10 @@ public final class ClusterReadings implements AutoCloseable {
         return new BrokerCalls(node.brokers(), node.listener(), threads);
     }
 
-    /** The metadata as announced, or as a broker reports it if this node gets no announcements; empty if it is not known. */
+    /**
+     * The metadata as announced, or as a broker reports it if this node gets no announcements; empty if it is not
+     * known.
+     */
     public Optional<Layout> layout() {
         return node.brokers().getsAnnouncements()
                 ? Optional.of(node.metadata().current())

@@ -16,7 +16,8 @@ public record Group(String id, int coordinator, Optional<Details> details) {
      * @param state in Kafka's words, such as Stable or Empty
      * @param positions the partitions that have a committed offset or a member, by topic and number
      * @param lag see {@link Group#lagOf}
-     * @param uncommittedPartitions how many partitions of its topics have no committed offset, and so are missing in the lag
+     * @param uncommittedPartitions how many partitions of its topics have no committed offset, and so are missing in
+     *     the lag
      */
     public record Details(
             GroupOutline.Type type,
@@ -34,7 +35,9 @@ public record Group(String id, int coordinator, Optional<Details> details) {
      */
     public record Position(
             String topic, int partition, OptionalLong committed, OptionalLong end, Optional<String> member) {
-        /** As in {@code kafka-consumer-groups.sh}: none without a committed offset, and negative for one beyond the end. */
+        /**
+         * As in {@code kafka-consumer-groups.sh}: none without a committed offset, and negative for one beyond the end.
+         */
         public OptionalLong lag() {
             return committed.isPresent() && end.isPresent()
                     ? OptionalLong.of(end.getAsLong() - committed.getAsLong())
@@ -47,8 +50,8 @@ public record Group(String id, int coordinator, Optional<Details> details) {
     }
 
     /**
-     * The sum over the partitions with a committed offset; empty if there is none, or if the end of one is not known. A negative
-     * lag counts as 0, so that it does not hide the lag of other partitions.
+     * The sum over the partitions with a committed offset; empty if there is none, or if the end of one is not known. A
+     * negative lag counts as 0, so that it does not hide the lag of other partitions.
      */
     public static OptionalLong lagOf(List<Position> positions) {
         List<OptionalLong> lags = positions.stream()

@@ -26,7 +26,10 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.utils.Utils;
 
-/** Reads groups from their coordinators, and then the end offsets of their partitions from the leaders, each partition once. */
+/**
+ * Reads groups from their coordinators, and then the end offsets of their partitions from the leaders, each partition
+ * once.
+ */
 final class GroupSource implements Reading.Source<Groups> {
     private static final Comparator<Group> LARGEST_LAG_FIRST =
             Comparator.comparingLong((Group group) -> -group.lag().orElse(-1)).thenComparing(Group::id);
@@ -39,7 +42,9 @@ final class GroupSource implements Reading.Source<Groups> {
     private final Rights rights;
     private final IntPredicate wanted;
 
-    /** @param wanted selects partitions of {@code __consumer_offsets} by the id of their leader, which is -1 without one */
+    /**
+     * @param wanted selects partitions of {@code __consumer_offsets} by the id of their leader, which is -1 without one
+     */
     GroupSource(Supplier<Optional<Layout>> layouts, BrokerCalls brokers, IntPredicate wanted, LongSupplier clockMs) {
         this.layouts = layouts;
         this.brokers = brokers;

@@ -25,7 +25,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /**
- * The first or the end offsets of partitions that one broker leads, by one ListOffsets. The end is the high watermark. Immutable.
+ * The first or the end offsets of partitions that one broker leads, by one ListOffsets. The end is the high watermark.
+ * Immutable.
  *
  * @param offsets by topic and partition
  * @param errors why the other partitions are missing

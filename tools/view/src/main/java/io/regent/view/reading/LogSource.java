@@ -18,7 +18,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/** Reads the sizes and offsets of all logs, with three requests to each live broker, and follows each topic's traffic. */
+/**
+ * Reads the sizes and offsets of all logs, with three requests to each live broker, and follows each topic's traffic.
+ */
 final class LogSource implements Reading.Source<Logs> {
     private final Supplier<Optional<Layout>> layouts;
     private final BrokerCalls brokers;

@@ -10,23 +10,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A value that costs the brokers some work. It is read only when somebody asks, one reading serves all who ask, and the interval
- * between readings grows with their duration. Any thread.
+ * A value that costs the brokers some work. It is read only when somebody asks, one reading serves all who ask, and the
+ * interval between readings grows with their duration. Any thread.
  */
 public final class Reading<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Reading.class);
 
     static final long MIN_INTERVAL_MS = 1_000;
 
-    /** The interval is this multiple of a reading's duration, so that the brokers are left alone for 95 % of the time. */
+    /**
+     * The interval is this multiple of a reading's duration, so that the brokers are left alone for 95 % of the time.
+     */
     static final int INTERVAL_PER_DURATION = 20;
 
     private static final long MAX_INTERVAL_MS = 60_000;
 
-    /** A value is outdated after two intervals and this time, which lets a reading outlast a broker that does not respond. */
+    /**
+     * A value is outdated after two intervals and this time, which lets a reading outlast a broker that does not
+     * respond.
+     */
     static final long GRACE_MS = 3_000;
 
-    /** Longer than the usual intervals of scrapes. After this time without a request, the value and the connections are released. */
+    /**
+     * Longer than the usual intervals of scrapes. After this time without a request, the value and the connections are
+     * released.
+     */
     private static final long KEEP_MS = 120_000;
 
     /**

@@ -25,8 +25,8 @@ import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Finds out what ACLs hide from this node's principal. Brokers leave groups out of ListGroups, and topics out of OffsetFetch, without
- * an error, which would look like no groups and no lag. One thread at a time.
+ * Finds out what ACLs hide from this node's principal. Brokers leave groups out of ListGroups, and topics out of
+ * OffsetFetch, without an error, which would look like no groups and no lag. One thread at a time.
  */
 final class Rights {
     /** ACLs change seldom, and a broker writes each denial to its audit log. */

@@ -18,7 +18,10 @@ record TopicRates(
         Uuid id, long atMs, Map<Integer, Traffic> partitions, double recordsPerSecond, double bytesPerSecond) {
     static final TopicRates NONE = new TopicRates(Uuid.ZERO_UUID, 0, Map.of(), Double.NaN, Double.NaN);
 
-    /** A partition that is not reported, as while its leader changes, keeps its rate for this long, and for one reading at least. */
+    /**
+     * A partition that is not reported, as while its leader changes, keeps its rate for this long, and for one reading
+     * at least.
+     */
     static final long BRIDGED_MS = 10_000;
 
     TopicRates next(TopicMetadata topic, IntPredicate isAlive, Map<Integer, Logs.OfPartition> logs, long nowMs) {

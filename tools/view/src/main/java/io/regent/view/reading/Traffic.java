@@ -5,8 +5,8 @@ import java.util.stream.DoubleStream;
 /**
  * The rate of writes to one partition, derived from what its leader reports at successive readings. Immutable.
  *
- * <p>Records are counted by the end offset, which neither retention, compaction nor a new leader moves. Bytes are the growth of the
- * log; where something else has changed its size, they are estimated from the records.
+ * <p>Records are counted by the end offset, which neither retention, compaction nor a new leader moves. Bytes are the
+ * growth of the log; where something else has changed its size, they are estimated from the records.
  *
  * @param recordBytes the size of a record when the log last grew undisturbed; NaN if it has not
  * @param earlier with {@code recent}, the time over which the rate is averaged

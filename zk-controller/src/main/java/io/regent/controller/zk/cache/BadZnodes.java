@@ -10,7 +10,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the znodes that cannot be parsed, and logs each once, until it is repaired or fails for another reason. Thread-safe. */
+/**
+ * Counts the znodes that cannot be parsed, and logs each once, until it is repaired or fails for another reason.
+ * Thread-safe.
+ */
 public final class BadZnodes {
 
     private static final Logger LOG = LoggerFactory.getLogger(BadZnodes.class);

@@ -2,12 +2,18 @@ package io.regent.controller.zk.cache;
 
 import io.regent.metadata.ClusterImage;
 
-/** Detects when so many znodes of topics change that reading all topics again is cheaper than a watch event for each. One thread. */
+/**
+ * Detects when so many znodes of topics change that reading all topics again is cheaper than a watch event for each.
+ * One thread.
+ */
 final class BurstDetector {
 
     private static final long WINDOW_MS = 1_000;
 
-    /** It is a burst when one in this many partitions changes within a second: a large broker died, and many more events follow. */
+    /**
+     * It is a burst when one in this many partitions changes within a second: a large broker died, and many more events
+     * follow.
+     */
     private static final int PARTITIONS_PER_CHANGE = 20;
 
     private final int minChanges;

@@ -26,10 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Holds the topics as last read, in an image without brokers and admin requests, and the reasons why some of their znodes cannot
- * be parsed. Session's thread only. It does not read from ZooKeeper itself.
+ * Holds the topics as last read, in an image without brokers and admin requests, and the reasons why some of their
+ * znodes cannot be parsed. Session's thread only. It does not read from ZooKeeper itself.
  *
- * <p>Znodes that it learns of and has not read are marked dirty. So each partition's state is either as in ZooKeeper or dirty.
+ * <p>Znodes that it learns of and has not read are marked dirty. So each partition's state is either as in ZooKeeper or
+ * dirty.
  */
 final class CachedTopics {
 
@@ -64,7 +65,10 @@ final class CachedTopics {
         return image;
     }
 
-    /** Why znodes cannot be parsed, one message each. Their topics and partitions are in the image, flagged as unreadable. */
+    /**
+     * Why znodes cannot be parsed, one message each. Their topics and partitions are in the image, flagged as
+     * unreadable.
+     */
     List<String> unreadable() {
         return List.copyOf(unreadable.values());
     }
@@ -82,7 +86,10 @@ final class CachedTopics {
         return unreadable.containsKey(path);
     }
 
-    /** The provisional id of each topic without an id, except where the znode cannot be parsed and so must not be overwritten. */
+    /**
+     * The provisional id of each topic without an id, except where the znode cannot be parsed and so must not be
+     * overwritten.
+     */
     SortedMap<String, TopicId> proposedTopicIds() {
         SortedMap<String, TopicId> ids = new TreeMap<>();
         provisional.forEach((name, each) -> ids.put(name, each.id()));

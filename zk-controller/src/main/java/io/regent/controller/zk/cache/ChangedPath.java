@@ -6,8 +6,8 @@ import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.TopicZnode;
 
 /**
- * Marks what must be read again after the znode at a path has changed. Tens of thousands of paths may come at once, so it
- * allocates nothing but the topic's name.
+ * Marks what must be read again after the znode at a path has changed. Tens of thousands of paths may come at once, so
+ * it allocates nothing but the topic's name.
  */
 final class ChangedPath {
 
@@ -20,8 +20,8 @@ final class ChangedPath {
     private ChangedPath() {}
 
     /**
-     * Marks what the znode at this path belongs to. Partitions that are not known are skipped: their state is read once their topic
-     * has been.
+     * Marks what the znode at this path belongs to. Partitions that are not known are skipped: their state is read once
+     * their topic has been.
      */
     static void mark(String path, DirtyZnodes dirty, ClusterImage known) {
         if (path.startsWith(CONFIGS)) {

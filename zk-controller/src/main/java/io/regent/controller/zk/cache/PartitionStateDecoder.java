@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32;
 
 /**
- * Decodes partition states, and reuses recent results: most of the hundreds of thousands of partitions in a cluster share their
- * leader, leader epoch and ISR with many others. Equal states also become one object. One thread.
+ * Decodes partition states, and reuses recent results: most of the hundreds of thousands of partitions in a cluster
+ * share their leader, leader epoch and ISR with many others. Equal states also become one object. One thread.
  */
 final class PartitionStateDecoder {
 

@@ -31,21 +31,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a copy of all topics in ZooKeeper on each node that may become the controller, so that a new active controller reads only
- * the latest changes and not the whole cluster. Session's thread only.
+ * Keeps a copy of all topics in ZooKeeper on each node that may become the controller, so that a new active controller
+ * reads only the latest changes and not the whole cluster. Session's thread only.
  *
- * <p>It watches the topics' znodes, marks those that change as dirty, and reads them again. The session with the watches also
- * runs for controller. ZooKeeper sends a session's events before its reply to a later write. So when the reply comes that wins
- * the election, every earlier change is marked, and the cache is correct once no znode is dirty. Watches miss what happens during
- * a disconnect, so after a reconnect everything is marked, as it is before the first read.
+ * <p>It watches the topics' znodes, marks those that change as dirty, and reads them again. The session with the
+ * watches also runs for controller. ZooKeeper sends a session's events before its reply to a later write. So when the
+ * reply comes that wins the election, every earlier change is marked, and the cache is correct once no znode is dirty.
+ * Watches miss what happens during a disconnect, so after a reconnect everything is marked, as it is before the first
+ * read.
  *
- * <p>While this node is the active controller, it knows partitions' states from its image. They are marked but not read until its term
- * ends. Changes of topics' znodes are read and reported, since old tools create and expand topics by writing them. During a
- * burst of writes, by this node or another, the cache pauses its watches: handling an event for each write would cost more than
- * the writes. When the watches resume, everything is marked.
+ * <p>While this node is the active controller, it knows partitions' states from its image. They are marked but not read
+ * until its term ends. Changes of topics' znodes are read and reported, since old tools create and expand topics by
+ * writing them. During a burst of writes, by this node or another, the cache pauses its watches: handling an event for
+ * each write would cost more than the writes. When the watches resume, everything is marked.
  *
- * <p>On a server without recursive watches a standby reads nothing. The winner of an election reads everything, and from then on
- * follows topics and their configurations by one-shot watches.
+ * <p>On a server without recursive watches a standby reads nothing. The winner of an election reads everything, and
+ * from then on follows topics and their configurations by one-shot watches.
  */
 public final class TopicCache {
 
@@ -67,9 +68,9 @@ public final class TopicCache {
     static final int STATE_BATCH = 500;
 
     /**
-     * The pause before each read while no election waits for the cache. With one read in flight, this limits a node to 25,000
-     * states a second, a few percent of a ZooKeeper server's capacity. 66,000 changed leaders are read within three seconds. A
-     * znode that changes twice during the pause is read once.
+     * The pause before each read while no election waits for the cache. With one read in flight, this limits a node to
+     * 25,000 states a second, a few percent of a ZooKeeper server's capacity. 66,000 changed leaders are read within
+     * three seconds. A znode that changes twice during the pause is read once.
      */
     static final long PACE_MS = 20;
 
@@ -80,7 +81,10 @@ public final class TopicCache {
      */
     static final long FIRST_PACE_MS = 5;
 
-    /** How long a standby pauses its watches during a burst: about as long as the controller writes when a large broker dies. */
+    /**
+     * How long a standby pauses its watches during a burst: about as long as the controller writes when a large broker
+     * dies.
+     */
     static final long WATCH_PAUSE_MS = 2_000;
 
     private enum Phase {
@@ -123,9 +127,7 @@ public final class TopicCache {
     /** Whether topics are not watched at the moment, during a burst of writes. */
     private boolean watchesPaused;
 
-    /**
-     * @param newId creates the ids that are proposed for topics without one
-     */
+    /** @param newId creates the ids that are proposed for topics without one */
     public TopicCache(ZkSession session, BadZnodes badZnodes, Supplier<TopicId> newId, TopicCacheListener listener) {
         this.session = session;
         this.listener = listener;
@@ -204,7 +206,10 @@ public final class TopicCache {
         urgent = true;
     }
 
-    /** This node has won the election: reads all dirty znodes as fast as possible, then calls {@link TopicCacheListener#ready}. */
+    /**
+     * This node has won the election: reads all dirty znodes as fast as possible, then calls
+     * {@link TopicCacheListener#ready}.
+     */
     public void takeOver() {
         phase = Phase.TAKING_OVER;
         if (watchesPaused) {
@@ -227,8 +232,8 @@ public final class TopicCache {
     }
 
     /**
-     * Pauses the watches if reading all topics again is cheaper than the events of this many writes. Called with the number of
-     * writes that the term has made in a row, or is about to make. Has an effect only while active.
+     * Pauses the watches if reading all topics again is cheaper than the events of this many writes. Called with the
+     * number of writes that the term has made in a row, or is about to make. Has an effect only while active.
      */
     public void pauseWatchesFor(int writes) {
         boolean isMuch = writes
@@ -304,7 +309,10 @@ public final class TopicCache {
         }
     }
 
-    /** This node's term has created a topic. If somebody removes or replaces it before it is read, that is reported all the same. */
+    /**
+     * This node's term has created a topic. If somebody removes or replaces it before it is read, that is reported all
+     * the same.
+     */
     public void created(String topic, TopicId id) {
         created.put(topic, id);
         dirty.markTopic(topic);
@@ -431,7 +439,10 @@ public final class TopicCache {
         reportRepaired(unreadable);
     }
 
-    /** Reports which of these unreadable znodes can be parsed now. Needed after a disconnect, when their watches missed the change. */
+    /**
+     * Reports which of these unreadable znodes can be parsed now. Needed after a disconnect, when their watches missed
+     * the change.
+     */
     private void reportRepaired(List<String> paths) {
         if (phase == Phase.ACTIVE) {
             paths.stream().filter(path -> !cached.isUnreadable(path)).forEach(listener::unreadableZnodeChanged);
@@ -481,9 +492,7 @@ public final class TopicCache {
         return true;
     }
 
-    /**
-     * @param again marks the znodes as dirty again after a failure
-     */
+    /** @param again marks the znodes as dirty again after a failure */
     private <T> void read(CompletableFuture<T> call, Consumer<T> onRead, Runnable again) {
         ZkHandle usedHandle = handle;
         inFlight++;

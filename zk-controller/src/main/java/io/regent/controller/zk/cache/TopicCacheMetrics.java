@@ -7,10 +7,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
 /**
- * The topic cache's metrics, in JMX as {@code kafka.controller:type=Mirror}: the number of dirty znodes ({@code DirtyCount}), for
- * how many milliseconds there have been dirty znodes to read ({@code LagMs}, 0 if there are none), the size of the cache
- * ({@code TopicCount}, {@code PartitionCount}), and the number of znodes requested from ZooKeeper so far ({@code ReadCount}).
- * Updated on the session's thread, read by any.
+ * The topic cache's metrics, in JMX as {@code kafka.controller:type=Mirror}: the number of dirty znodes
+ * ({@code DirtyCount}), for how many milliseconds there have been dirty znodes to read ({@code LagMs}, 0 if there are
+ * none), the size of the cache ({@code TopicCount}, {@code PartitionCount}), and the number of znodes requested from
+ * ZooKeeper so far ({@code ReadCount}). Updated on the session's thread, read by any.
  */
 final class TopicCacheMetrics implements AutoCloseable {
 
@@ -44,9 +44,7 @@ final class TopicCacheMetrics implements AutoCloseable {
         read.addAndGet(znodes);
     }
 
-    /**
-     * @param nothingDue whether there is nothing to read now, although znodes may be dirty
-     */
+    /** @param nothingDue whether there is nothing to read now, although znodes may be dirty */
     void update(DirtyZnodes dirty, ClusterImage image, boolean nothingDue) {
         dirtyCount = dirty.count();
         cached = image;

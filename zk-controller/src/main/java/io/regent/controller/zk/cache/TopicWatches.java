@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets the watches on all topics and their configurations in each session, and knows whether they are complete. Session's thread
- * only. Its owner reads the changes.
+ * Sets the watches on all topics and their configurations in each session, and knows whether they are complete.
+ * Session's thread only. Its owner reads the changes.
  *
- * <p>Where the server has no recursive watches, it watches the list of topics, and each znode that is read by {@link #read}. These
- * watches are never complete, as they leave out partitions' states.
+ * <p>Where the server has no recursive watches, it watches the list of topics, and each znode that is read by
+ * {@link #read}. These watches are never complete, as they leave out partitions' states.
  */
 final class TopicWatches {
 
@@ -44,7 +44,8 @@ final class TopicWatches {
     /**
      * @param onChange gets the path of each changed znode, on the session's thread
      * @param onRetry is run when watches that ZooKeeper refused should be set again
-     * @param onUnsupported is run when the server turns out to have no recursive watches: what was read so far is not watched
+     * @param onUnsupported is run when the server turns out to have no recursive watches: what was read so far is not
+     *     watched
      */
     TopicWatches(ZkSession session, Consumer<String> onChange, Runnable onRetry, Runnable onUnsupported) {
         this.session = session;

@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what {@link HealingDecision} decides, while this node is the active controller. It reads the controller's last image, and
- * does not use ZooKeeper while all replicas are online. The thread of its {@link Ports} owns its state.
+ * Carries out what {@link HealingDecision} decides, while this node is the active controller. It reads the controller's
+ * last image, and does not use ZooKeeper while all replicas are online. The thread of its {@link Ports} owns its state.
  */
 public final class HealingCheck {
     /** The time between two checks. */

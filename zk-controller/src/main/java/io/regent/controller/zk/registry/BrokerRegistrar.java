@@ -32,11 +32,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node registered under {@code /brokers/ids} or a similar parent: registers it in each new session, and again when
- * the registration is removed. Brokers also get a mark, see {@link RegistrationMarks}. Each registration has a new broker epoch,
- * the czxid of the znode (KIP-380).
+ * Keeps this node registered under {@code /brokers/ids} or a similar parent: registers it in each new session, and
+ * again when the registration is removed. Brokers also get a mark, see {@link RegistrationMarks}. Each registration has
+ * a new broker epoch, the czxid of the znode (KIP-380).
  *
- * <p>{@link Succession} decides what follows if another process has held the id. Thread-safe; the work is done on the session's thread.
+ * <p>{@link Succession} decides what follows if another process has held the id. Thread-safe; the work is done on the
+ * session's thread.
  */
 public final class BrokerRegistrar implements ZkSession.Listener {
 
@@ -60,8 +61,8 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         void registered(long epoch);
 
         /**
-         * The registration that this node held is gone, or is being replaced; {@link #registered} follows when there is a new one. May
-         * be repeated. Not called while ZooKeeper cannot be reached, nor after {@link #unregister}.
+         * The registration that this node held is gone, or is being replaced; {@link #registered} follows when there is
+         * a new one. May be repeated. Not called while ZooKeeper cannot be reached, nor after {@link #unregister}.
          */
         default void lost() {}
     }
@@ -108,9 +109,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         this(session, parent, listener, ProcessEvidence.NONE);
     }
 
-    /**
-     * @param parent {@link BrokerZnode#PARENT}, or one of {@link RegentNodeZnodes}
-     */
+    /** @param parent {@link BrokerZnode#PARENT}, or one of {@link RegentNodeZnodes} */
     public BrokerRegistrar(ZkSession session, String parent, Listener listener, ProcessEvidence evidence) {
         this(session, parent, listener, evidence, session.settings().sessionExpiryMs());
     }
@@ -142,8 +141,8 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     }
 
     /**
-     * Replaces the registration in one transaction, so that the broker gets a new epoch without ever being absent. Does nothing before
-     * {@link #register} and after {@link #unregister}. Any thread.
+     * Replaces the registration in one transaction, so that the broker gets a new epoch without ever being absent. Does
+     * nothing before {@link #register} and after {@link #unregister}. Any thread.
      */
     public void registerAgain() {
         session.thread().execute(() -> {
@@ -155,8 +154,8 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     }
 
     /**
-     * Changes the endpoints in the registration, which keeps its epoch. While ZooKeeper cannot be reached, the change waits. Does
-     * nothing before {@link #register}. Any thread.
+     * Changes the endpoints in the registration, which keeps its epoch. While ZooKeeper cannot be reached, the change
+     * waits. Does nothing before {@link #register}. Any thread.
      */
     public void advertise(List<Endpoint> endpoints) {
         session.thread().execute(() -> {

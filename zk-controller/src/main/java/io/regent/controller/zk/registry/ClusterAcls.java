@@ -21,14 +21,17 @@ public final class ClusterAcls {
         return following(settings, List.of(BrokerZnode.PARENT));
     }
 
-    /** The same for the znodes under {@code /regent}, which are protected earlier while a running cluster is being secured. */
+    /**
+     * The same for the znodes under {@code /regent}, which are protected earlier while a running cluster is being
+     * secured.
+     */
     public static ZkSettings forOwnZnodes(ZkSettings settings) {
         return following(settings, List.of(OwnZnodes.ROOT, BrokerZnode.PARENT));
     }
 
     /**
-     * The same for credentials. They are also protected if the settings ask for it, or if their parent is protected. Before the first
-     * broker has started, a login is enough, as with Kafka's tool.
+     * The same for credentials. They are also protected if the settings ask for it, or if their parent is protected.
+     * Before the first broker has started, a login is enough, as with Kafka's tool.
      */
     public static ZkSettings forCredentials(ZkSettings settings) {
         if (settings.security().setsAcls() || !settings.security().hasIdentity()) {
@@ -43,7 +46,10 @@ public final class ClusterAcls {
         });
     }
 
-    /** The first of the places that exists decides. A client without an identity can create nothing in a protected place. */
+    /**
+     * The first of the places that exists decides. A client without an identity can create nothing in a protected
+     * place.
+     */
     private static ZkSettings following(ZkSettings settings, List<String> places) {
         if (!settings.security().hasIdentity()) {
             return settings;

@@ -18,14 +18,18 @@ import org.slf4j.LoggerFactory;
 /**
  * A node's session for as long as ZooKeeper holds the node's cluster.
  *
- * <p>ZooKeeper may come back without its data, or with that of another cluster. For the listeners the session has expired then,
- * and the next one begins when the cluster is there again. So no part of the node writes to such a ZooKeeper, or treats missing znodes as deleted. Possibly only one server has the wrong data, so the node tries the others meanwhile.
+ * <p>ZooKeeper may come back without its data, or with that of another cluster. For the listeners the session has
+ * expired then, and the next one begins when the cluster is there again. So no part of the node writes to such a
+ * ZooKeeper, or treats missing znodes as deleted. Possibly only one server has the wrong data, so the node tries the
+ * others meanwhile.
  */
 public final class ClusterSession implements ZkSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSession.class);
 
-    /** After this many checks in a row that find the cluster missing, a second apart, the node tries the other servers. */
+    /**
+     * After this many checks in a row that find the cluster missing, a second apart, the node tries the other servers.
+     */
     private static final int CHECKS_PER_SERVER = 3;
 
     private final ZkSession session;

@@ -31,8 +31,8 @@ import java.util.concurrent.CompletionException;
  *
  * <p>Thread-safe. Futures complete on the session's thread, which must not be blocked. They fail with
  * {@link ZkUnreachableException} if ZooKeeper cannot be reached for {@code zookeeper.connection.timeout.ms}, and with
- * {@link IllegalStateException} if a znode cannot be parsed. A write is repeated if its reply is lost; all writes here are
- * idempotent, except that {@link #generateBrokerId} may skip an id.
+ * {@link IllegalStateException} if a znode cannot be parsed. A write is repeated if its reply is lost; all writes here
+ * are idempotent, except that {@link #generateBrokerId} may skip an id.
  */
 public final class ClusterZnodes {
 
@@ -56,7 +56,10 @@ public final class ClusterZnodes {
                                 .isPresent()));
     }
 
-    /** The registered brokers. A registration that cannot be parsed is left out; the controller's part of the node reports it. */
+    /**
+     * The registered brokers. A registration that cannot be parsed is left out; the controller's part of the node
+     * reports it.
+     */
     public CompletableFuture<List<BrokerRegistration>> brokers() {
         return nodes(BrokerZnode.PARENT);
     }
@@ -102,8 +105,8 @@ public final class ClusterZnodes {
     }
 
     /**
-     * The cluster's id. If it has none yet, the proposed one is stored. Brokers that start together get the same id, since only
-     * one of them can create the znode.
+     * The cluster's id. If it has none yet, the proposed one is stored. Brokers that start together get the same id,
+     * since only one of them can create the znode.
      */
     public CompletableFuture<String> clusterIdOrCreate(String proposed) {
         return RetriedCall.call(
@@ -132,7 +135,9 @@ public final class ClusterZnodes {
                         .thenApply(version -> reservedMax + version));
     }
 
-    /** The configuration overrides of a topic, a broker ({@link ConfigZnode#DEFAULT_ENTITY} for all) or another entity. */
+    /**
+     * The configuration overrides of a topic, a broker ({@link ConfigZnode#DEFAULT_ENTITY} for all) or another entity.
+     */
     public CompletableFuture<Map<String, String>> config(EntityType type, String name) {
         String path = ConfigZnode.path(type, name);
         return RetriedCall.call(session, handle -> handle.read(path).thenApply(ClusterZnodes::config));
@@ -212,7 +217,9 @@ public final class ClusterZnodes {
                         .orElse(OptionalInt.empty()));
     }
 
-    /** The node that holds {@code /controller}, and since when; empty if there is none, or the znode cannot be parsed. */
+    /**
+     * The node that holds {@code /controller}, and since when; empty if there is none, or the znode cannot be parsed.
+     */
     public CompletableFuture<Optional<ControllerZnode.Content>> controller() {
         return RetriedCall.call(
                 session,
@@ -220,7 +227,10 @@ public final class ClusterZnodes {
                         handle.read(ControllerZnode.PATH).thenApply(found -> found.flatMap(ClusterZnodes::controller)));
     }
 
-    /** An invalid {@code /controller} does not keep a broker from starting; the controller's part of the node reports it. */
+    /**
+     * An invalid {@code /controller} does not keep a broker from starting; the controller's part of the node reports
+     * it.
+     */
     private static Optional<ControllerZnode.Content> controller(Znode znode) {
         try {
             return Optional.of(ControllerZnode.decode(znode.data()));

@@ -31,8 +31,8 @@ import org.apache.zookeeper.common.PathUtils;
 /**
  * Reads, changes and watches configuration overrides in ZooKeeper, over the node's session.
  *
- * <p>Each change is a {@link NotifiedWrite}. The class is thread-safe. Its futures complete
- * on the session's thread, and fail as those of {@link ClusterZnodes}.
+ * <p>Each change is a {@link NotifiedWrite}. The class is thread-safe. Its futures complete on the session's thread,
+ * and fail as those of {@link ClusterZnodes}.
  */
 public final class EntityConfigs {
 
@@ -54,7 +54,10 @@ public final class EntityConfigs {
         return call(path(type, name), handle -> handle.read(path(type, name)).thenApply(ClusterZnodes::config));
     }
 
-    /** The overrides of all entities of a type, by name. For users this includes their clients, as {@code USER/clients/CLIENT}. */
+    /**
+     * The overrides of all entities of a type, by name. For users this includes their clients, as
+     * {@code USER/clients/CLIENT}.
+     */
     public CompletableFuture<SortedMap<String, Map<String, String>>> all(EntityType type) {
         return RetriedCall.call(
                 session,
@@ -77,8 +80,8 @@ public final class EntityConfigs {
     /**
      * Replaces the overrides of an entity by the result of {@code change}, and notifies all brokers.
      *
-     * <p>{@code change} must be idempotent: it is called again after a conflict, and after a lost reply, when the write may
-     * already have taken effect. An exception that it throws cancels the change and fails the future.
+     * <p>{@code change} must be idempotent: it is called again after a conflict, and after a lost reply, when the write
+     * may already have taken effect. An exception that it throws cancels the change and fails the future.
      *
      * @param name as in {@link ConfigZnode}; a topic must exist
      * @return the new overrides; fails as a {@link NotifiedWrite} does, or with {@link NoSuchTopicException}
@@ -96,8 +99,8 @@ public final class EntityConfigs {
     }
 
     /**
-     * Reports each changed entity, such as {@code topics/orders}, in the order of the changes and on the session's thread. The existing
-     * notifications are reported too, now and in each new session.
+     * Reports each changed entity, such as {@code topics/orders}, in the order of the changes and on the session's
+     * thread. The existing notifications are reported too, now and in each new session.
      *
      * @param onUnknownChange runs if a notification cannot be read, so that any entity may have changed
      */
@@ -141,7 +144,10 @@ public final class EntityConfigs {
         });
     }
 
-    /** Alternative multis for the change. Each removes fewer znodes than the one before, which fails if one of them has children. */
+    /**
+     * Alternative multis for the change. Each removes fewer znodes than the one before, which fails if one of them has
+     * children.
+     */
     private static List<List<Op>> alternatives(Change wanted, List<Optional<Znode>> read, boolean empty, byte[] data) {
         List<List<Op>> alternatives = new ArrayList<>();
         Optional<Znode> found = read.get(0);
@@ -169,7 +175,10 @@ public final class EntityConfigs {
         return alternatives;
     }
 
-    /** Removes an entity without overrides, and its parents if they are empty then, so that unused znodes do not accumulate. */
+    /**
+     * Removes an entity without overrides, and its parents if they are empty then, so that unused znodes do not
+     * accumulate.
+     */
     private static List<List<Op>> removals(EntityType type, Znode znode, List<Optional<Znode>> read) {
         Op self = Op.delete(znode.path(), znode.version());
         if (type != EntityType.USERS || read.size() == 1) {

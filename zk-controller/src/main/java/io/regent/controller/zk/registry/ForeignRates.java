@@ -24,7 +24,10 @@ import java.util.concurrent.CompletableFuture;
 final class ForeignRates {
     private ForeignRates() {}
 
-    /** Those below the limit that apply to a live broker, the lowest first. The configuration of a retired broker stays in ZooKeeper. */
+    /**
+     * Those below the limit that apply to a live broker, the lowest first. The configuration of a retired broker stays
+     * in ZooKeeper.
+     */
     static CompletableFuture<List<ForeignRate>> read(ZkHandle handle, long limit) {
         return handle.children(BrokerZnode.PARENT)
                 .thenCompose(live -> read(

@@ -31,12 +31,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives those of Kafka's znodes that anyone can change the ACL of their path, as Kafka's migration tool does.
  *
- * <p>That would lock out a broker without the login. So it happens only if every other broker that holds a replica is running, and every
- * registration shows an identity of this node, which is so when the last broker of a rolling restart starts. A controller-only node only
- * warns, since a cluster must be able to try one out and remain as it was.
+ * <p>That would lock out a broker without the login. So it happens only if every other broker that holds a replica is
+ * running, and every registration shows an identity of this node, which is so when the last broker of a rolling restart
+ * starts. A controller-only node only warns, since a cluster must be able to try one out and remain as it was.
  *
- * <p>A tree is searched only if its root is open, and the root is repaired last. An ordinary start therefore reads few ACLs, and the next
- * start continues an interrupted repair.
+ * <p>A tree is searched only if its root is open, and the root is repaired last. An ordinary start therefore reads few
+ * ACLs, and the next start continues an interrupted repair.
  */
 final class KafkaZnodeRepair {
 

@@ -8,10 +8,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notifies the controller that a log directory of this broker has failed, as Kafka's brokers do. The controller then sends the
- * broker a LeaderAndIsr request, learns from the errors which replicas are offline, and elects other leaders.
+ * Notifies the controller that a log directory of this broker has failed, as Kafka's brokers do. The controller then
+ * sends the broker a LeaderAndIsr request, learns from the errors which replicas are offline, and elects other leaders.
  *
- * <p>Thread-safe; no call blocks. It retries as long as the node runs, since otherwise the partitions would have no leader.
+ * <p>Thread-safe; no call blocks. It retries as long as the node runs, since otherwise the partitions would have no
+ * leader.
  */
 public final class LogDirFailureNotifier {
 

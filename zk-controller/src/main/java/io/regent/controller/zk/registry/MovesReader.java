@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the moves of a plan, one chunk at a time, so that other work of the session is not delayed for long. Session's thread only. */
+/**
+ * Reads the moves of a plan, one chunk at a time, so that other work of the session is not delayed for long. Session's
+ * thread only.
+ */
 public record MovesReader(ZkHandle handle) {
     private static final Logger LOG = LoggerFactory.getLogger(MovesReader.class);
 

@@ -15,8 +15,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * What a restarted broker can tell about the controller that follows if the active one is dead too.
  *
- * @param noticesRestart whether it is sure to be Regent's and to remember which registrations were handled. Any other controller sees
- *     only the new registration, and lets the broker keep its roles although its logs may have lost records
+ * @param noticesRestart whether it is sure to be Regent's and to remember which registrations were handled. Any other
+ *     controller sees only the new registration, and lets the broker keep its roles although its logs may have lost
+ *     records
  * @param hasOtherBrokers whether any other broker has a session, even if a controller has removed its registration
  */
 record NextController(boolean noticesRestart, boolean hasOtherBrokers) {
@@ -59,7 +60,10 @@ record NextController(boolean noticesRestart, boolean hasOtherBrokers) {
                         .toList());
     }
 
-    /** The marks are read after the registrations. A mark that is newer or gone by then is from a Regent broker that has just restarted. */
+    /**
+     * The marks are read after the registrations. A mark that is newer or gone by then is from a Regent broker that has
+     * just restarted.
+     */
     private static CompletableFuture<Boolean> areMarked(
             ZkHandle handle, List<Znode> registrations, List<String> names) {
         List<String> paths = names.stream()

@@ -47,8 +47,8 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 
 /**
- * Reads and writes plans and marks for commands, pages and healing. Each write checks the version that was read, so of two writers
- * that have read the same state only one succeeds.
+ * Reads and writes plans and marks for commands, pages and healing. Each write checks the version that was read, so of
+ * two writers that have read the same state only one succeeds.
  *
  * <p>Thread-safe. Futures complete on the session's thread, and fail as those of {@link RetriedCall}.
  */
@@ -111,7 +111,10 @@ public final class OperationZnodes {
         return RetriedCall.call(session, handle -> handle.readAll(PATHS).thenApply(OperationZnodes::stored));
     }
 
-    /** The throttles that the open plan needs, as {@link ThrottlesZnode} has them; none if there is no such plan or that znode is invalid. */
+    /**
+     * The throttles that the open plan needs, as {@link ThrottlesZnode} has them; none if there is no such plan or that
+     * znode is invalid.
+     */
     public CompletableFuture<SortedMap<String, SortedMap<String, Throttle>>> throttlesOfOpenPlan() {
         return read().thenCombine(
                         RetriedCall.call(session, handle -> handle.read(ThrottlesZnode.PATH)),

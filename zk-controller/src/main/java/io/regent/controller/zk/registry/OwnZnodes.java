@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives {@code /regent} and all below it the brokers' ACL, when a node starts with {@code zookeeper.set.acl=true}. These znodes may
- * be older than that setting, and Kafka's migration tool does not know them. Uses a short session of its own.
+ * Gives {@code /regent} and all below it the brokers' ACL, when a node starts with {@code zookeeper.set.acl=true}.
+ * These znodes may be older than that setting, and Kafka's migration tool does not know them. Uses a short session of
+ * its own.
  */
 public final class OwnZnodes {
 

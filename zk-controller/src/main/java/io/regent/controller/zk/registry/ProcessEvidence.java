@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** What this process can find out about another one that has registered the same node id. Called on the session's thread. */
+/**
+ * What this process can find out about another one that has registered the same node id. Called on the session's
+ * thread.
+ */
 public interface ProcessEvidence {
 
     /** Shows no process to be dead, and none to be alive. */
@@ -22,14 +25,14 @@ public interface ProcessEvidence {
     };
 
     /**
-     * The names of things that only one process can hold at a time, and that this one holds until it ends. They are stored with the
-     * registration. A process that has stored one of the same names is dead.
+     * The names of things that only one process can hold at a time, and that this one holds until it ends. They are
+     * stored with the registration. A process that has stored one of the same names is dead.
      */
     Set<String> locks();
 
     /**
-     * Whether a process other than this one accepts connections at the address that these endpoints give to other nodes. A paused
-     * process does. The future completes within seconds, on any thread, and does not fail.
+     * Whether a process other than this one accepts connections at the address that these endpoints give to other
+     * nodes. A paused process does. The future completes within seconds, on any thread, and does not fail.
      */
     CompletableFuture<Boolean> anotherProcessListensAt(List<Endpoint> endpoints);
 }

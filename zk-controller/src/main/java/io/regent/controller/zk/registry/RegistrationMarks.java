@@ -18,13 +18,14 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 
 /**
- * Marks the registrations under {@code /brokers/ids} that the active controller may remove when it believes that a broker is dead.
+ * Marks the registrations under {@code /brokers/ids} that the active controller may remove when it believes that a
+ * broker is dead.
  *
- * <p>A Regent broker that is still alive registers again; an Apache Kafka broker does not, and so has no mark. A mark is an
- * ephemeral {@link RegistrationMarkZnode} with the czxid of its registration. The controller removes a registration in a
- * transaction that raises the version of its mark from 0, so it can only remove this registration, and only once. The
- * registration's own version cannot ensure that, since it is the same for each new registration. The mark stays, and shows that the
- * broker's session has not ended.
+ * <p>A Regent broker that is still alive registers again; an Apache Kafka broker does not, and so has no mark. A mark
+ * is an ephemeral {@link RegistrationMarkZnode} with the czxid of its registration. The controller removes a
+ * registration in a transaction that raises the version of its mark from 0, so it can only remove this registration,
+ * and only once. The registration's own version cannot ensure that, since it is the same for each new registration. The
+ * mark stays, and shows that the broker's session has not ended.
  */
 public final class RegistrationMarks {
 
@@ -78,8 +79,8 @@ public final class RegistrationMarks {
     }
 
     /**
-     * The operations that remove the registration with this broker epoch, and fail if it has been replaced by then. Empty if the
-     * registration has no mark or does not exist any more.
+     * The operations that remove the registration with this broker epoch, and fail if it has been replaced by then.
+     * Empty if the registration has no mark or does not exist any more.
      */
     public static CompletableFuture<Optional<List<Op>>> removal(ZkHandle handle, int brokerId, long brokerEpoch) {
         String path = BrokerZnode.path(brokerId);

@@ -21,7 +21,10 @@ import org.apache.zookeeper.Op;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads and writes the brokers' reports while a feature is being disabled. Thread-safe; futures complete on the session's thread. */
+/**
+ * Reads and writes the brokers' reports while a feature is being disabled. Thread-safe; futures complete on the
+ * session's thread.
+ */
 public record RetirementReports(ZkSession session) {
     private static final Logger LOG = LoggerFactory.getLogger(RetirementReports.class);
 

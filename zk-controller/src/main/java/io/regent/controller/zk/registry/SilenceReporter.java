@@ -24,11 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's znodes under {@link SilenceZnodes#PARENT} as they should be: one that makes it a witness, and one that names the
- * nodes that are silent to it. Session's thread only.
+ * Keeps this node's znodes under {@link SilenceZnodes#PARENT} as they should be: one that makes it a witness, and one
+ * that names the nodes that are silent to it. Session's thread only.
  *
- * <p>The owner calls {@link #observed} with the children of that parent after each change, so whatever another session of this node
- * left, or removed when it expired, is corrected too.
+ * <p>The owner calls {@link #observed} with the children of that parent after each change, so whatever another session
+ * of this node left, or removed when it expired, is corrected too.
  */
 public final class SilenceReporter {
 
@@ -44,8 +44,8 @@ public final class SilenceReporter {
     private Set<String> existing = Set.of();
 
     /**
-     * The session of the last write. A new session replaces all znodes, because those of an earlier one vanish when it expires, and a
-     * verdict that loses its witnesses would let a dead node count as live.
+     * The session of the last write. A new session replaces all znodes, because those of an earlier one vanish when it
+     * expires, and a verdict that loses its witnesses would let a dead node count as live.
      */
     private long writtenInSession;
 

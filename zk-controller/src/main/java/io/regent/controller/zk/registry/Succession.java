@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>If the other process stored a lock that this process holds, it is dead. Its registration is replaced if the
- *       {@link NextController} notices the restart, and no partition {@linkplain ElectionRules#delaysRegistration delays
- *       the registration}. Otherwise this process waits for the end of that session, however long it takes.
+ *       {@link NextController} notices the restart, and no partition {@linkplain ElectionRules#delaysRegistration
+ *       delays the registration}. Otherwise this process waits for the end of that session, however long it takes.
  *   <li>If something else listens at its address, the other process is running or paused, and the id is taken.
  *   <li>Otherwise the other process may be dead or alive, as after a reboot. This process waits as long as the session
  *       of a dead process can last. If the session still exists then, the id is taken.
@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A broker that has waited for a session would register within milliseconds of its end. If the controller died with
  * the broker, the next controller would then never see the broker absent. So the broker also waits until it has lost
- * its {@link StoredRoles}, for at most the time in which the session of a dead controller ends. A crashed broker
- * waits like this even if it finds no session. Neither waits if no other broker has a session.
+ * its {@link StoredRoles}, for at most the time in which the session of a dead controller ends. A crashed broker waits
+ * like this even if it finds no session. Neither waits if no other broker has a session.
  */
 final class Succession {
 

@@ -25,11 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads current configuration overrides with the zxid of their last change, so that a cache can tell newer ones from older ones.
+ * Reads current configuration overrides with the zxid of their last change, so that a cache can tell newer ones from
+ * older ones.
  *
- * <p>Reads include all earlier writes. They fail if ZooKeeper holds another cluster or none, as after a start without its data:
- * then a missing configuration does not mean that it was removed. Thread-safe. Futures complete on the session's thread, and
- * fail as those of {@link ClusterZnodes}.
+ * <p>Reads include all earlier writes. They fail if ZooKeeper holds another cluster or none, as after a start without
+ * its data: then a missing configuration does not mean that it was removed. Thread-safe. Futures complete on the
+ * session's thread, and fail as those of {@link ClusterZnodes}.
  */
 public final class VersionedConfigReader {
 
@@ -104,7 +105,10 @@ public final class VersionedConfigReader {
         });
     }
 
-    /** The znodes that show when a missing configuration was removed: the topic's znode, or else all parents, nearest first. */
+    /**
+     * The znodes that show when a missing configuration was removed: the topic's znode, or else all parents, nearest
+     * first.
+     */
     private static List<String> evidence(EntityType type, String name) {
         if (type == EntityType.TOPICS) {
             return List.of(TopicZnode.path(name));

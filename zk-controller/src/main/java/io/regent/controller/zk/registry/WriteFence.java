@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  *   <li>The fence is never closed under Kafka's controller, which does not replace a leader on suspicion.
  *   <li>The fence never returns to Open, and no timer reopens it.
  *   <li>A closing stays in force for a partition until a controller confirms the leadership, even if the broker that
- *       may have taken over has died since. This relies on rising broker epochs, so brokers must be restarted
- *       after a restore of ZooKeeper.
+ *       may have taken over has died since. This relies on rising broker epochs, so brokers must be restarted after a
+ *       restore of ZooKeeper.
  *   <li>A partition whose ISR holds only this broker is never fenced.
  * </ul>
  *
@@ -100,7 +100,9 @@ public final class WriteFence implements BrokerRegistrar.Listener {
     /** Whether the broker was reported while the fence was closed, and has not requested a new registration since. */
     private boolean renewalDue;
 
-    /** @param registerAgain {@link BrokerRegistrar#registerAgain} of the registrar that has this fence as its listener */
+    /**
+     * @param registerAgain {@link BrokerRegistrar#registerAgain} of the registrar that has this fence as its listener
+     */
     public WriteFence(Runnable registerAgain) {
         this.registerAgain = registerAgain;
     }

@@ -29,7 +29,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads znodes in which tools and brokers leave requests and notifications for the controller. Session's thread only. */
+/**
+ * Reads znodes in which tools and brokers leave requests and notifications for the controller. Session's thread only.
+ */
 record AdminZnodeReaders(ZnodeReader reader, int brokerId) {
 
     /** {@code /admin/preferred_replica_election}; empty if there is no valid request. */
@@ -112,7 +114,9 @@ record AdminZnodeReaders(ZnodeReader reader, int brokerId) {
         return registered(handle, parent).thenApply(Registered::nodes);
     }
 
-    /** @param listedControllers the ids of the children that are no registrations, see {@link ControllerListingZnode} */
+    /**
+     * @param listedControllers the ids of the children that are no registrations, see {@link ControllerListingZnode}
+     */
     record Registered(List<BrokerRegistration> nodes, Set<Integer> listedControllers) {}
 
     CompletableFuture<Registered> registered(ZkHandle handle, String parent) {

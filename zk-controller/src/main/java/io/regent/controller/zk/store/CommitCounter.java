@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Numbers the multis of one term by the version of {@link CommitCountZnode}. Each multi expects the version that its predecessor
- * leaves. So the multis take effect in order and at most once, however often they are sent, and the version tells how many have.
- * Session's thread only.
+ * Numbers the multis of one term by the version of {@link CommitCountZnode}. Each multi expects the version that its
+ * predecessor leaves. So the multis take effect in order and at most once, however often they are sent, and the version
+ * tells how many have. Session's thread only.
  */
 final class CommitCounter {
 
@@ -70,8 +70,8 @@ final class CommitCounter {
     }
 
     /**
-     * Reads how many of the unconfirmed multis have taken effect. The result is empty if another client has changed the znode,
-     * such as the next controller.
+     * Reads how many of the unconfirmed multis have taken effect. The result is empty if another client has changed the
+     * znode, such as the next controller.
      */
     CompletableFuture<OptionalInt> readApplied(ZkHandle handle, int unconfirmed) {
         // Another server may have applied the multis before this one.

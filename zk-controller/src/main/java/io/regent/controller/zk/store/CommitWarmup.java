@@ -20,8 +20,8 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * JIT warm-up for commits: serializes a commit and parses its response in memory, without sending anything, so that the JIT
- * compiles this code before the first election. Stateless; any thread.
+ * JIT warm-up for commits: serializes a commit and parses its response in memory, without sending anything, so that the
+ * JIT compiles this code before the first election. Stateless; any thread.
  */
 public final class CommitWarmup {
 

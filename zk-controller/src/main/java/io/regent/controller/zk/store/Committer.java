@@ -39,16 +39,16 @@ import org.slf4j.LoggerFactory;
  *   FAILED      when ZooKeeper refuses a commit, the outcome of one cannot be found out, or the term ends
  * </pre>
  *
- * <p>In {@code FAILED} nothing is sent, and the commits that wait are reported as failed. Those in flight may still take effect,
- * and are not reported.
+ * <p>In {@code FAILED} nothing is sent, and the commits that wait are reported as failed. Those in flight may still
+ * take effect, and are not reported.
  */
 final class Committer {
 
     private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
 
     /**
-     * The most replies that may be lost while no multi takes effect. The commit itself may be the cause: a server closes the
-     * connection on a request above its size limit.
+     * The most replies that may be lost while no multi takes effect. The commit itself may be the cause: a server
+     * closes the connection on a request above its size limit.
      */
     static final int MAX_LOSSES = 5;
 
@@ -164,8 +164,8 @@ final class Committer {
     }
 
     /**
-     * Sends the first waiting commit, after looking up any znodes that its writes depend on. The look-up follows all earlier
-     * writes, so that it sees their effect. Later commits wait until it is done.
+     * Sends the first waiting commit, after looking up any znodes that its writes depend on. The look-up follows all
+     * earlier writes, so that it sees their effect. Later commits wait until it is done.
      */
     private void begin(List<Write> writes) {
         if (!WriteExpansion.isNeeded(writes)) {
@@ -217,7 +217,10 @@ final class Committer {
         }
     }
 
-    /** No unconfirmed multi can take effect as it was sent, since each expects the version that the refused one would have left. */
+    /**
+     * No unconfirmed multi can take effect as it was sent, since each expects the version that the refused one would
+     * have left.
+     */
     private void continueUncounted(ZkFailure refusal) {
         CommitCounter.warnUnusable(term, refusal);
         counter = Optional.empty();
@@ -248,7 +251,10 @@ final class Committer {
         resolveLater();
     }
 
-    /** The topic cache may read such a topic before its commit is confirmed, and would then give it another provisional id. */
+    /**
+     * The topic cache may read such a topic before its commit is confirmed, and would then give it another provisional
+     * id.
+     */
     private static boolean createsTopicWithoutId(Multi multi) {
         return multi.commit().writes().stream()
                 .anyMatch(write -> write instanceof Write.Create create

@@ -95,8 +95,8 @@ final class ControllerElection {
     }
 
     /**
-     * Replaces a dead controller without reading its znodes again. If they have changed since they were read, ZooKeeper refuses the
-     * multi, and the election continues as usual.
+     * Replaces a dead controller without reading its znodes again. If they have changed since they were read, ZooKeeper
+     * refuses the multi, and the election continues as usual.
      *
      * @param dead the broker id in {@code controller}
      */
@@ -283,7 +283,10 @@ final class ControllerElection {
         }
     }
 
-    /** After a conflict with another candidate, tries again. Any other error ends the election; the controller's loop retries it later. */
+    /**
+     * After a conflict with another candidate, tries again. Any other error ends the election; the controller's loop
+     * retries it later.
+     */
     private void refused(ZkHandle handle, ZkFailure failure) {
         if (failure.outcomeUnknown()) {
             resumeLater(handle, failure, () -> attempt(handle));

@@ -27,11 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists a controller-only node under {@code /brokers/ids} while it holds {@code /controller} and a broker of Kafka 2.8 or older is
- * registered: such a broker finds the controller for its controlled shutdown only there.
+ * Lists a controller-only node under {@code /brokers/ids} while it holds {@code /controller} and a broker of Kafka 2.8
+ * or older is registered: such a broker finds the controller for its controlled shutdown only there.
  *
- * <p>Every node removes a listing whose session does not hold {@code /controller}, since Kafka's controller would treat it as a broker.
- * Without old brokers and listings it makes no call. Session's thread only.
+ * <p>Every node removes a listing whose session does not hold {@code /controller}, since Kafka's controller would treat
+ * it as a broker. Without old brokers and listings it makes no call. Session's thread only.
  */
 final class ControllerListing {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerListing.class);

@@ -47,8 +47,9 @@ import java.util.function.Function;
 import org.apache.zookeeper.AddWatchMode;
 
 /**
- * Watches the znodes that matter to the controller, except topics: the active controller, the registered brokers, and requests of
- * tools. Reports each change as a {@link StoreEvent}, and adds what was last read to the image of a new term. Session's thread only.
+ * Watches the znodes that matter to the controller, except topics: the active controller, the registered brokers, and
+ * requests of tools. Reports each change as a {@link StoreEvent}, and adds what was last read to the image of a new
+ * term. Session's thread only.
  */
 final class ControllerWatches {
 
@@ -228,8 +229,8 @@ final class ControllerWatches {
     }
 
     /**
-     * Witnesses withdraw their reports on a broker that is gone. The withdrawal must not be reported before the
-     * removal of its registration, which takes longer to read, or the broker would briefly count as live.
+     * Witnesses withdraw their reports on a broker that is gone. The withdrawal must not be reported before the removal
+     * of its registration, which takes longer to read, or the broker would briefly count as live.
      */
     private void reportSilence() {
         if (unreportedSilence.isPresent() && brokers.isCurrent()) {

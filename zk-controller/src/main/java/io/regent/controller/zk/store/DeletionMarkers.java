@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reports deletion markers only after their topics. The controller removes a marker whose topic it does not know, and a tool
- * may create a topic and its marker in quick succession. Session's thread only.
+ * Reports deletion markers only after their topics. The controller removes a marker whose topic it does not know, and a
+ * tool may create a topic and its marker in quick succession. Session's thread only.
  */
 final class DeletionMarkers {
 
@@ -44,7 +44,10 @@ final class DeletionMarkers {
         deferred = Optional.empty();
     }
 
-    /** When a marker is gone, its topic is reported again: it may have been recreated while the old one was being deleted. */
+    /**
+     * When a marker is gone, its topic is reported again: it may have been recreated while the old one was being
+     * deleted.
+     */
     private void report(Event.DeletionsObserved deletions) {
         deferred = Optional.empty();
         listener.accept(new StoreEvent.Observed(deletions));

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the known brokers and the progress of the plan for a term that has just begun. Only the active controller writes them, so standbys
- * need not watch them. In a healthy cluster this takes one round trip. Session's thread only.
+ * Reads the known brokers and the progress of the plan for a term that has just begun. Only the active controller
+ * writes them, so standbys need not watch them. In a healthy cluster this takes one round trip. Session's thread only.
  */
 record HistoryLoader(ZkHandle handle, int maxInFlight) {
 

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hides the brokers that do not support an enabled feature, as Kafka's controller does, so that they lead nothing. Kafka 2.7 and newer
- * exit by themselves, but older versions of Kafka and Regent do not. Session's thread only.
+ * Hides the brokers that do not support an enabled feature, as Kafka's controller does, so that they lead nothing.
+ * Kafka 2.7 and newer exit by themselves, but older versions of Kafka and Regent do not. Session's thread only.
  */
 final class IncompatibleBrokers {
     private static final Logger LOG = LoggerFactory.getLogger(IncompatibleBrokers.class);

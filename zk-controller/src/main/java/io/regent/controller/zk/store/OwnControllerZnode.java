@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes this session's {@code /controller} when the node has no use for it, and repeats that after any failure. No other node
- * would replace it, since its owner responds to heartbeats. Session's thread only.
+ * Removes this session's {@code /controller} when the node has no use for it, and repeats that after any failure. No
+ * other node would replace it, since its owner responds to heartbeats. Session's thread only.
  */
 final class OwnControllerZnode {
 
@@ -52,7 +52,10 @@ final class OwnControllerZnode {
                         this::retry));
     }
 
-    /** The epoch is read first and checked by the removal, so that a successor's znode stays. An election creates a missing epoch. */
+    /**
+     * The epoch is read first and checked by the removal, so that a successor's znode stays. An election creates a
+     * missing epoch.
+     */
     private void removeIfOwn(ZkHandle handle, Optional<Znode> epoch, Optional<Znode> controller) {
         boolean isOwn =
                 controller.filter(znode -> znode.owner() == handle.sessionId()).isPresent();

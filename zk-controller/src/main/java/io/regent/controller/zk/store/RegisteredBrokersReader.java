@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 record RegisteredBrokersReader(ZnodeReader reader, AdminZnodeReaders registrations) {
 
     /**
-     * The marks are listed last. A Regent broker has a mark for as long as its session lasts, so one that is in neither list is
-     * certainly gone.
+     * The marks are listed last. A Regent broker has a mark for as long as its session lasts, so one that is in neither
+     * list is certainly gone.
      */
     CompletableFuture<StoreEvent.BrokersObserved> read(ZkHandle handle) {
         return registrations

@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Expands a {@link Write.SetThrottles}. Each multi changes some configurations together with their notifications and with the record of the
- * controller's throttles, so the record is right wherever a term ends. Session's thread only; used once.
+ * Expands a {@link Write.SetThrottles}. Each multi changes some configurations together with their notifications and
+ * with the record of the controller's throttles, so the record is right wherever a term ends. Session's thread only;
+ * used once.
  */
 final class ThrottleWrites {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottleWrites.class);

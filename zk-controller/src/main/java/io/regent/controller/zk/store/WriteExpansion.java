@@ -19,7 +19,8 @@ import org.apache.zookeeper.Op;
 
 /**
  * Turns writes into the operations of multis. Looks up in ZooKeeper what a {@link Write.Ensure}, {@link Write.Put},
- * {@link Write.DeleteIfUnchanged}, {@link Write.DeleteTree} or {@link Write.SetThrottles} leaves open. Session's thread only.
+ * {@link Write.DeleteIfUnchanged}, {@link Write.DeleteTree} or {@link Write.SetThrottles} leaves open. Session's thread
+ * only.
  */
 record WriteExpansion(ZkHandle handle, int maxInFlight) {
 

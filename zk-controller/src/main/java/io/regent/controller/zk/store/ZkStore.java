@@ -45,10 +45,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link CoordinationStore} over the node's ZooKeeper session: combines the election, the topic cache, the watches and the commits.
+ * {@link CoordinationStore} over the node's ZooKeeper session: combines the election, the topic cache, the watches and
+ * the commits.
  *
- * <p>Thread-safe; all work is done on the session's thread. Only ZooKeeper decides who is the active controller, never the state
- * here. The session belongs to the caller, and stays open on {@link #close}.
+ * <p>Thread-safe; all work is done on the session's thread. Only ZooKeeper decides who is the active controller, never
+ * the state here. The session belongs to the caller, and stays open on {@link #close}.
  */
 public final class ZkStore implements CoordinationStore, ZkSession.Listener {
 
@@ -85,9 +86,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     /** What earlier terms have stored; empty until it is read for this term. */
     private Optional<StoredHistory> history = Optional.empty();
 
-    /**
-     * @param idIsOurs whether this session holds the registration of the broker id; called on the session's thread
-     */
+    /** @param idIsOurs whether this session holds the registration of the broker id; called on the session's thread */
     public ZkStore(ZkSession session, int brokerId, BooleanSupplier idIsOurs) {
         this(session, brokerId, idIsOurs, ZkStore::randomTopicId);
     }
@@ -114,7 +113,10 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                 this::loadIfCurrent);
     }
 
-    /** Starts reading the topics before {@link #start}, so that a node that is elected soon after its start already has them. */
+    /**
+     * Starts reading the topics before {@link #start}, so that a node that is elected soon after its start already has
+     * them.
+     */
     public void prepare() {
         session.thread().execute(() -> {
             if (!prepared && !closed) {

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads and decodes znodes. One that cannot be decoded is reported to {@link BadZnodes} and treated as missing; others are not
- * affected. Session's thread only.
+ * Reads and decodes znodes. One that cannot be decoded is reported to {@link BadZnodes} and treated as missing; others
+ * are not affected. Session's thread only.
  */
 record ZnodeReader(BadZnodes badZnodes) {
 

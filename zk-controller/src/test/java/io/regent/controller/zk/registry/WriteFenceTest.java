@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The fence of broker 1, which has broker epoch 10 and leads with the ISR 1, 2. Regent's node 8 is the controller in epoch 4. */
+/**
+ * The fence of broker 1, which has broker epoch 10 and leads with the ISR 1, 2. Regent's node 8 is the controller in
+ * epoch 4.
+ */
 class WriteFenceTest {
 
     private static final int REGENT = 8;

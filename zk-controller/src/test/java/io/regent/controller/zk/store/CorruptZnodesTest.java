@@ -18,8 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Garbage in each kind of znode that the controller reads: it is counted, does not affect the term or other topics, and is read
- * again once repaired (KAFKA-9478, and two defects of Kafka 3.9.2).
+ * Garbage in each kind of znode that the controller reads: it is counted, does not affect the term or other topics, and
+ * is read again once repaired (KAFKA-9478, and two defects of Kafka 3.9.2).
  */
 class CorruptZnodesTest {
 

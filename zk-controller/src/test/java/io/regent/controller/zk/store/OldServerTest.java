@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A controller over a ZooKeeper older than 3.6, which has neither multi reads nor persistent watches, and over one whose watch
- * manager does not support the latter.
+ * A controller over a ZooKeeper older than 3.6, which has neither multi reads nor persistent watches, and over one
+ * whose watch manager does not support the latter.
  */
 class OldServerTest {
 

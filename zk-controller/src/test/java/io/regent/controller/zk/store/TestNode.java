@@ -29,7 +29,10 @@ import java.util.concurrent.TimeUnit;
 record TestNode(
         int id, ZooKeeperSession session, BrokerRegistrar registrar, ControllerNode controller, FakeBroker broker) {
 
-    /** The states that tests write before a node starts are older than its registration, so it waits for absent replicas. */
+    /**
+     * The states that tests write before a node starts are older than its registration, so it waits for absent
+     * replicas.
+     */
     private static final ControllerSettings SETTINGS =
             new ControllerSettings(false, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.protocol(), 500);
 

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whatever others write, and whenever: the image from the topic cache equals one that a new node reads from scratch. The same node
- * wins again and again, so that its cache goes through terms, disconnects and sessions.
+ * Whatever others write, and whenever: the image from the topic cache equals one that a new node reads from scratch.
+ * The same node wins again and again, so that its cache goes through terms, disconnects and sessions.
  */
 class TopicCachePropertyTest {
 

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A standby while the states of 100 partitions are written at once: it pauses its watches for a while. In virtual time. */
+/**
+ * A standby while the states of 100 partitions are written at once: it pauses its watches for a while. In virtual time.
+ */
 class TopicWatchPauseTest {
 
     private static final int PARTITIONS = 100;

@@ -98,7 +98,10 @@ class ZkStoreElectionTest {
         second.probe().awaitEvent(StoreEvent.EpochObserved.class, event -> event.epoch() == 2);
     }
 
-    /** KIP-866: not even one with this broker's id, which would be stale if it were not from a KRaft controller, nor one found dead. */
+    /**
+     * KIP-866: not even one with this broker's id, which would be stale if it were not from a KRaft controller, nor one
+     * found dead.
+     */
     @Test
     void aKraftControllerIsNotReplaced() throws Exception {
         String kraft = "{\"version\":2,\"brokerid\":1,\"timestamp\":\"1\",\"kraftControllerEpoch\":5}";

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cache of fetch sessions, with at most {@code max.incremental.fetch.session.cache.slots} entries (KIP-227),
- * which take an eighth of the heap at most. A client for which there is no room fetches without a session.
+ * The cache of fetch sessions, with at most {@code max.incremental.fetch.session.cache.slots} entries (KIP-227), which
+ * take an eighth of the heap at most. A client for which there is no room fetches without a session.
  *
  * <p>Any thread may call it. A session may be evicted at any time; its client then starts again with a full fetch.
  */
@@ -37,7 +37,10 @@ public final class FetchSessions implements AutoCloseable {
 
     private static final int SHARE_OF_HEAP = 8;
 
-    /** This exceeds the reads that the default numbers of threads can have stalled. While all closers are busy, ended sessions wait for one. */
+    /**
+     * This exceeds the reads that the default numbers of threads can have stalled. While all closers are busy, ended
+     * sessions wait for one.
+     */
     static final int MAX_CLOSERS = 32;
 
     private static final int CLOSER_IDLE_SECONDS = 30;
@@ -56,7 +59,9 @@ public final class FetchSessions implements AutoCloseable {
     /** Sessions that have left the cache. The next request passes them to the closers. */
     private final Queue<FetchSession> ended = new ConcurrentLinkedQueue<>();
 
-    /** Closing a session waits for its read, which may wait for a disk. So each such read may hold one of these threads. */
+    /**
+     * Closing a session waits for its read, which may wait for a disk. So each such read may hold one of these threads.
+     */
     private final ExecutorService closers;
 
     public FetchSessions(int maxSessions, Time time) {
@@ -156,8 +161,8 @@ public final class FetchSessions implements AutoCloseable {
     }
 
     /**
-     * Unsubscribes the sessions that nobody uses. A client that dies leaves its session in the cache, where it would slow down every append
-     * and hold on to deleted logs. Called periodically.
+     * Unsubscribes the sessions that nobody uses. A client that dies leaves its session in the cache, where it would
+     * slow down every append and hold on to deleted logs. Called periodically.
      */
     public void suspendUnused() {
         List<FetchSession> unused;

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 /**
  * Holds fetch sessions within a number of slots and an amount of memory, and decides which are evicted.
  *
- * <p>Not thread-safe. No call for a request scans the cache: its cost grows with the session concerned, and with the logarithm of
- * the number of sessions.
+ * <p>Not thread-safe. No call for a request scans the cache: its cost grows with the session concerned, and with the
+ * logarithm of the number of sessions.
  */
 final class SessionCache {
     /** A session unused for this long may be evicted for any other; new sessions are protected for as long. */

@@ -63,7 +63,8 @@ public final class BatchChecks {
     }
 
     /**
-     * Checks records that a follower fetched, up to the first batch of a leader epoch above {@code newestEpoch}. The leader has checked their sizes.
+     * Checks records that a follower fetched, up to the first batch of a leader epoch above {@code newestEpoch}. The
+     * leader has checked their sizes.
      *
      * @throws CorruptRecordException on a bad checksum, length, magic or codec, or offsets that do not rise
      */

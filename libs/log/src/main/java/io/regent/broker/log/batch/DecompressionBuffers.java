@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.apache.kafka.common.utils.BufferSupplier;
 
 /**
- * Keeps the buffers of the codecs from one batch to the next: they are often a thousand times the size of the batch. All threads
- * share one bounded store, since a frame may declare blocks of 4 MB. Thread-safe.
+ * Keeps the buffers of the codecs from one batch to the next: they are often a thousand times the size of the batch.
+ * All threads share one bounded store, since a frame may declare blocks of 4 MB. Thread-safe.
  */
 public final class DecompressionBuffers extends BufferSupplier {
     /** The limit of the pool, which is enough for a hundred threads with the usual block sizes. */

@@ -6,8 +6,8 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * One pass over the uncompressed records of a batch of format 2. It reads numbers in place, and makes no object for a record. A record
- * is its length, attributes, timestamp delta, offset delta, key, value and headers.
+ * One pass over the uncompressed records of a batch of format 2. It reads numbers in place, and makes no object for a
+ * record. A record is its length, attributes, timestamp delta, offset delta, key, value and headers.
  */
 final class RecordWalk {
     /**

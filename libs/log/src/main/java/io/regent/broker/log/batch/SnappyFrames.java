@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.xerial.snappy.Snappy;
 
-/** Reads snappy for a {@link Decompressor}: the chunks of snappy-java, or the single block that librdkafka writes. Stateless. */
+/**
+ * Reads snappy for a {@link Decompressor}: the chunks of snappy-java, or the single block that librdkafka writes.
+ * Stateless.
+ */
 final class SnappyFrames {
     private static final long MAGIC = 0x82534E4150505900L;
 

@@ -82,8 +82,8 @@ public final class UsualBatch {
     }
 
     /**
-     * Writes offsets, leader epoch and timestamps into the batch and into {@code info}. Called under the log's lock, so that log append
-     * times rise with the offsets. The checksum is computed again only if the timestamps change.
+     * Writes offsets, leader epoch and timestamps into the batch and into {@code info}. Called under the log's lock, so
+     * that log append times rise with the offsets. The checksum is computed again only if the timestamps change.
      */
     public void stamp(long firstOffset, int leaderEpoch, Time time, LogAppendInfo info) {
         long timestamp = maxTimestamp;

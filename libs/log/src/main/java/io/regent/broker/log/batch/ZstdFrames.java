@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Reads frames of zstd for a {@link Decompressor}, with one context. It uses zstd's streaming interface, as Kafka does: decompression in
- * one call does not check the sizes of window and blocks.
+ * Reads frames of zstd for a {@link Decompressor}, with one context. It uses zstd's streaming interface, as Kafka does:
+ * decompression in one call does not check the sizes of window and blocks.
  */
 final class ZstdFrames {
     private static final int MAGIC = 0xFD2FB528;

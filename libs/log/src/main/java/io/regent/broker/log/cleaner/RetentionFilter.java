@@ -44,8 +44,9 @@ final class RetentionFilter extends RecordFilter {
     /**
      * What stays the same throughout a pass over one log.
      *
-     * @param end where the pass ends, perhaps with the log. A batch that ends there stays, if need be without records: a
-     *     new replica learns the log's end from batches alone, and would give its last offsets to other records (KAFKA-17076)
+     * @param end where the pass ends, perhaps with the log. A batch that ends there stays, if need be without records:
+     *     a new replica learns the log's end from batches alone, and would give its last offsets to other records
+     *     (KAFKA-17076)
      */
     record Pass(OffsetMap map, long nowMs, long deleteRetentionMs, long end) {}
 

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The partitions' logs, found by partition or topic and counted by directory, each with its metrics. Any thread may read it; {@link
- * LogManager} changes it under its lock.
+ * The partitions' logs, found by partition or topic and counted by directory, each with its metrics. Any thread may
+ * read it; {@link LogManager} changes it under its lock.
  */
 final class CurrentLogs {
     private final Map<TopicPartition, PartitionLog> logs = new ConcurrentHashMap<>();

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the log directories whose disks have stalled, as {@link DiskCondition} decides. One thread calls {@link #tick}, which neither
- * blocks nor logs. Any thread may read the result.
+ * Finds the log directories whose disks have stalled, as {@link DiskCondition} decides. One thread calls {@link #tick},
+ * which neither blocks nor logs. Any thread may read the result.
  */
 public final class DiskStalls {
     /** How often {@link #tick} must be called within the time after which a write counts as stalled. */
@@ -40,8 +40,8 @@ public final class DiskStalls {
     }
 
     /**
-     * Whether a leader should refuse a write to this directory instead of waiting. Its clients are disconnected when they wait, and each of
-     * their attempts would hold another thread and append the same records later.
+     * Whether a leader should refuse a write to this directory instead of waiting. Its clients are disconnected when
+     * they wait, and each of their attempts would hold another thread and append the same records later.
      */
     public boolean refusesWrites(String logDir) {
         return refusing.contains(logDir);

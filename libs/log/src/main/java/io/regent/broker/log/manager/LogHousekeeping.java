@@ -209,7 +209,10 @@ final class LogHousekeeping {
         directories.onDisk(dir, what, work);
     }
 
-    /** Renames a log that has left the manager's map, and removes it later. The caller must also remove it from the cleaner. */
+    /**
+     * Renames a log that has left the manager's map, and removes it later. The caller must also remove it from the
+     * cleaner.
+     */
     void retireLog(PartitionLog log) {
         try {
             cleaner.paused(log.topicPartition(), log::renameForDeletion);

@@ -492,8 +492,8 @@ public final class LogManager implements AutoCloseable {
     }
 
     /**
-     * From now on nothing is written to any log directory, as if this process had died: the next start recovers the logs.
-     * {@link #close} then only closes the files.
+     * From now on nothing is written to any log directory, as if this process had died: the next start recovers the
+     * logs. {@link #close} then only closes the files.
      */
     public void stopWriting() {
         housekeeping.stop();

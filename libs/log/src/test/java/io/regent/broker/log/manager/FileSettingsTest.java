@@ -51,8 +51,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every setting that changes the files of a log, against everything that reads them. A seed chooses the settings, changes them now and
- * then, and orders the steps; after each step the log must hold what a model holds. {@code -Dlog.seeds=N} tries more seeds.
+ * Every setting that changes the files of a log, against everything that reads them. A seed chooses the settings,
+ * changes them now and then, and orders the steps; after each step the log must hold what a model holds.
+ * {@code -Dlog.seeds=N} tries more seeds.
  */
 class FileSettingsTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);

@@ -51,7 +51,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What logs cost in memory, reads and writes as batches, segments, producers and partitions multiply. Nothing is timed. */
+/**
+ * What logs cost in memory, reads and writes as batches, segments, producers and partitions multiply. Nothing is timed.
+ */
 class LogCostTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final int BATCHES = 200;

@@ -13,7 +13,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 
-/** A log manager of a test, with the directories a and b, that can be stopped and started again. Its cleaner has no threads. */
+/**
+ * A log manager of a test, with the directories a and b, that can be stopped and started again. Its cleaner has no
+ * threads.
+ */
 final class ManagedLogs implements AutoCloseable {
     final FakeTime time;
     final Map<String, String> brokerConfig = new HashMap<>();

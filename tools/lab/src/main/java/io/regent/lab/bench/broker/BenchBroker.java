@@ -12,8 +12,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A simulated broker: it registers in ZooKeeper and responds to the controller's requests, but stores no records. It keeps the
- * partition states that the controller sends.
+ * A simulated broker: it registers in ZooKeeper and responds to the controller's requests, but stores no records. It
+ * keeps the partition states that the controller sends.
  *
  * <p>One thread starts and closes it; requests are handled on any thread.
  */

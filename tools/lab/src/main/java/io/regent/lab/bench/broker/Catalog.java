@@ -9,8 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * All partitions of a benchmark, with consecutive numbers, and their replicas. Brokers 1, 2 and 3 are the preferred leaders of a
- * third each. The second replica is on a broker from 4 on, which becomes the leader when the first one stops.
+ * All partitions of a benchmark, with consecutive numbers, and their replicas. Brokers 1, 2 and 3 are the preferred
+ * leaders of a third each. The second replica is on a broker from 4 on, which becomes the leader when the first one
+ * stops.
  *
  * <p>Any thread may read; one thread adds topics.
  */

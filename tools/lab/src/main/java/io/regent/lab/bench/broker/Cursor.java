@@ -5,10 +5,11 @@ import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.utils.ByteUtils;
 
 /**
- * Reads single fields of a Kafka request and skips the others, which is much cheaper than parsing the request into objects.
+ * Reads single fields of a Kafka request and skips the others, which is much cheaper than parsing the request into
+ * objects.
  *
- * <p>One thread. Throws {@link java.nio.BufferUnderflowException} or {@link IllegalArgumentException} when the request ends too
- * early.
+ * <p>One thread. Throws {@link java.nio.BufferUnderflowException} or {@link IllegalArgumentException} when the request
+ * ends too early.
  */
 final class Cursor {
     private final ByteBuffer bytes;

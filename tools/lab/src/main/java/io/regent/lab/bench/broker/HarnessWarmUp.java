@@ -28,9 +28,9 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 
 /**
- * Sends the states of a cluster to a simulated broker many times before anything is measured, so that the JIT compiles the
- * harness. The harness shares its cores with the controllers, and uncompiled it takes several times as much processor time: the
- * system that is measured first would look slower.
+ * Sends the states of a cluster to a simulated broker many times before anything is measured, so that the JIT compiles
+ * the harness. The harness shares its cores with the controllers, and uncompiled it takes several times as much
+ * processor time: the system that is measured first would look slower.
  *
  * <p>Used once, by one thread. Does not use ZooKeeper.
  */

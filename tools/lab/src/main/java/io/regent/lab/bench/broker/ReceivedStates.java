@@ -50,14 +50,18 @@ public final class ReceivedStates {
         return expected;
     }
 
-    /** The time of the first UpdateMetadata request, whatever its contents, with this controller epoch or a later one. */
+    /**
+     * The time of the first UpdateMetadata request, whatever its contents, with this controller epoch or a later one.
+     */
     public synchronized CompletableFuture<Long> awaitController(int minControllerEpoch) {
         awaitedControllerEpoch = minControllerEpoch;
         controllerReceived = new CompletableFuture<>();
         return controllerReceived;
     }
 
-    /** Checks a request's header; false when this broker has already received a request with a higher controller epoch. */
+    /**
+     * Checks a request's header; false when this broker has already received a request with a higher controller epoch.
+     */
     synchronized boolean begin(StateRequest request, int controllerEpoch, long atNanos) {
         lastRequestNanos = atNanos;
         if (controllerEpoch < highestControllerEpoch) {

@@ -9,7 +9,10 @@ import org.apache.zookeeper.data.Stat;
 /** The ZooKeeper sessions of a benchmark. Errors are thrown as {@code CommandFailure}. Any thread. */
 public final class Sessions {
 
-    /** The longest timeout that a server grants by default: a simulated broker's session should end only when it is closed. */
+    /**
+     * The longest timeout that a server grants by default: a simulated broker's session should end only when it is
+     * closed.
+     */
     private static final int SESSION_TIMEOUT_MS = 40_000;
 
     /** For connecting, and for each call: far more than ZooKeeper needs. */

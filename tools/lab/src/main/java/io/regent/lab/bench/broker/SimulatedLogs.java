@@ -12,8 +12,8 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicR
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Responds to the requests with which a controller compares logs. All logs of the simulated brokers are equal, and their records are
- * from the first leader epoch. Pure.
+ * Responds to the requests with which a controller compares logs. All logs of the simulated brokers are equal, and
+ * their records are from the first leader epoch. Pure.
  */
 final class SimulatedLogs {
     /** The logs are not empty, since a controller would not have to search an empty log for its last epoch. */

@@ -7,11 +7,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.ByteUtils;
 
 /**
- * Reads the leaders from a LeaderAndIsr or UpdateMetadata request of Kafka 2.8 or later, and writes the response in the same
- * pass.
+ * Reads the leaders from a LeaderAndIsr or UpdateMetadata request of Kafka 2.8 or later, and writes the response in the
+ * same pass.
  *
- * <p>Stateless; any thread. It does not use Kafka's classes, because the harness shares its cores with the measured controller:
- * creating objects for millions of partitions would distort the figures. A test compares it with Kafka's classes.
+ * <p>Stateless; any thread. It does not use Kafka's classes, because the harness shares its cores with the measured
+ * controller: creating objects for millions of partitions would distort the figures. A test compares it with Kafka's
+ * classes.
  */
 final class StateRequestParser {
     /** The first versions with topic ids; Kafka 2.7 and older send lower ones. */
@@ -120,8 +121,8 @@ final class StateRequestParser {
     }
 
     /**
-     * Reads the fields that both requests have in the same order: from the partition's index to its replicas. Skips topics that
-     * are not in the catalog. Returns the index.
+     * Reads the fields that both requests have in the same order: from the partition's index to its replicas. Skips
+     * topics that are not in the catalog. Returns the index.
      */
     private static int state(Cursor in, Catalog.Topic topic, StateReceiver receiver) {
         int number = in.int32();

@@ -11,8 +11,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 
 /**
- * Adds up what each broker receives and sends for reassignments, from successive readings of the sizes of logs. What a new replica
- * gains until it is in the ISR counts as received by its broker, and as sent by the partition's leader.
+ * Adds up what each broker receives and sends for reassignments, from successive readings of the sizes of logs. What a
+ * new replica gains until it is in the ISR counts as received by its broker, and as sent by the partition's leader.
  *
  * <p>Thread-safe.
  */

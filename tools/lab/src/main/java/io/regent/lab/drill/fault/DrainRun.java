@@ -13,14 +13,19 @@ import org.apache.kafka.clients.admin.Admin;
 /**
  * One round of {@link Drain}, from the ballast to the balanced cluster afterwards.
  *
- * <p>Only the drained broker has the ballast. So it sends from the start of the plan to its end, even while a victim is down, and its
- * rate should be the given one. Run once, by the drill's thread.
+ * <p>Only the drained broker has the ballast. So it sends from the start of the plan to its end, even while a victim is
+ * down, and its rate should be the given one. Run once, by the drill's thread.
  */
 final class DrainRun {
-    /** Moves to a killed broker wait for it, so the ballast must last longer than both restarts, also on a slow machine. */
+    /**
+     * Moves to a killed broker wait for it, so the ballast must last longer than both restarts, also on a slow machine.
+     */
     static final long BYTES_PER_SECOND = Ballast.BYTES / 45;
 
-    /** Each tenth of the ballast has the drill's timeout to itself, so a short timeout does not end a drain that advances. */
+    /**
+     * Each tenth of the ballast has the drill's timeout to itself, so a short timeout does not end a drain that
+     * advances.
+     */
     private static final int TENTHS = 10;
 
     /** Early, since the second kill waits until the first victim is in sync. */
@@ -94,7 +99,9 @@ final class DrainRun {
         }
     }
 
-    /** Kills the controllers on the way, and returns how many. Returns when the plan has ended, or the cluster is stuck. */
+    /**
+     * Kills the controllers on the way, and returns how many. Returns when the plan has ended, or the cluster is stuck.
+     */
     private int follow(DrainWatch watch, PlanEnd end) {
         int kills = 0;
         for (int tenth = 1; tenth < TENTHS; tenth++) {

@@ -28,7 +28,8 @@ import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Observes a drain through the brokers' own responses, without the controller's report: bytes copied, replicas and throttles left.
+ * Observes a drain through the brokers' own responses, without the controller's report: bytes copied, replicas and
+ * throttles left.
  *
  * <p>A thread of its own reads the sizes of logs until {@link #close}. The methods are for the drill's thread.
  */

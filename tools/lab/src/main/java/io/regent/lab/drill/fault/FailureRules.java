@@ -33,8 +33,8 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
     private static final long TICK_MS = 2_000;
 
     /**
-     * Allowance for elections and for clients to find the new leaders. Far more than a fast machine needs, and far less than
-     * a session timeout.
+     * Allowance for elections and for clients to find the new leaders. Far more than a fast machine needs, and far less
+     * than a session timeout.
      */
     private static final long FAILOVER_MS = 5_000;
 

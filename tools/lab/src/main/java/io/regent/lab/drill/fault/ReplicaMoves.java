@@ -19,7 +19,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Moves a replica of each partition of a topic to a broker that has none, slowly enough that something can happen meanwhile.
+ * Moves a replica of each partition of a topic to a broker that has none, slowly enough that something can happen
+ * meanwhile.
  *
  * <p>One thread.
  *

@@ -64,13 +64,18 @@ public interface Scene {
     /** Runs damage to the logs of killed brokers, and notes the records that it removes from all of their replicas. */
     void damageLogs(List<BrokerAddress> down, Runnable damage);
 
-    /** Starts a killed broker without waiting for it, and again whenever it exits in this round, as a supervisor would. */
+    /**
+     * Starts a killed broker without waiting for it, and again whenever it exits in this round, as a supervisor would.
+     */
     void startSupervised(BrokerAddress broker);
 
     /** Waits until a condition holds; false when it does not in time. */
     boolean await(BooleanSupplier condition);
 
-    /** Waits until a killed broker has left the metadata, which until then shows it in sync; false when it has not in time. */
+    /**
+     * Waits until a killed broker has left the metadata, which until then shows it in sync; false when it has not in
+     * time.
+     */
     boolean awaitDeclaredDead(BrokerAddress broker);
 
     /** Waits until a broker is in the ISR of all of its partitions; false when it is not in time. */

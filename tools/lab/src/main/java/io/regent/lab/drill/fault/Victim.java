@@ -38,7 +38,10 @@ public sealed interface Victim {
                 List.of(new Roles(true, false), new Roles(false, true), new Roles(false, false));
     }
 
-    /** As {@link #in}, for the loss of a host or a rack. There, the controller means the controller without ZooKeeper's leader. */
+    /**
+     * As {@link #in}, for the loss of a host or a rack. There, the controller means the controller without ZooKeeper's
+     * leader.
+     */
     default Victim siteIn(int round) {
         return switch (this) {
             case Each each -> Roles.TURNS.get((round - 1) % Roles.TURNS.size());

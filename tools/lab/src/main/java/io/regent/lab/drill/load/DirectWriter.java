@@ -27,8 +27,9 @@ import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Writes single records to the leaders that the metadata names, as a client does that starts now. The drill's producer cannot show
- * when a partition accepts writes again after its leader stopped responding: its requests to that leader wait for their own timeout.
+ * Writes single records to the leaders that the metadata names, as a client does that starts now. The drill's producer
+ * cannot show when a partition accepts writes again after its leader stopped responding: its requests to that leader
+ * wait for their own timeout.
  *
  * <p>One thread. A write takes at most {@value #TIMEOUT_MS} ms.
  */
@@ -48,7 +49,9 @@ public final class DirectWriter implements AutoCloseable {
         this.workload = workload;
     }
 
-    /** Opens a new connection to each broker before a fault, so that no handshake or login falls into the measured time. */
+    /**
+     * Opens a new connection to each broker before a fault, so that no handshake or login falls into the measured time.
+     */
     public void connect(Collection<BrokerAddress> brokers) {
         close();
         for (BrokerAddress broker : brokers) {
@@ -67,7 +70,10 @@ public final class DirectWriter implements AutoCloseable {
         return connections.get(broker);
     }
 
-    /** Writes a record to each partition, and records the acknowledgements. No leader's request waits for that of another. */
+    /**
+     * Writes a record to each partition, and records the acknowledgements. No leader's request waits for that of
+     * another.
+     */
     public void write(Map<BrokerAddress, List<PartitionLedger>> byLeader) {
         List<Thread> writers = new ArrayList<>();
         byLeader.forEach((leader, partitions) ->

@@ -67,7 +67,8 @@ public final class DrillClients {
     /**
      * Elects the preferred leaders.
      *
-     * @return the reason if an election failed; callers retry, as the client does not when the controller has just changed
+     * @return the reason if an election failed; callers retry, as the client does not when the controller has just
+     *     changed
      */
     public Optional<String> electPreferredLeaders() {
         try (Admin admin = admin(clients)) {

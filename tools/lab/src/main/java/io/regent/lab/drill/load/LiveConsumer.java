@@ -19,8 +19,8 @@ public final class LiveConsumer implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(100);
 
     /**
-     * A pause after each poll: without it, on two cores, brokers spent a third of their processor time on fetches of a few
-     * records.
+     * A pause after each poll: without it, on two cores, brokers spent a third of their processor time on fetches of a
+     * few records.
      */
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 

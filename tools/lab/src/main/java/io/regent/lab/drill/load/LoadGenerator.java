@@ -10,8 +10,8 @@ import org.apache.kafka.common.KafkaException;
 /**
  * Writes to every partition at a steady rate, and records what was sent and acknowledged.
  *
- * <p>Started and stopped by one thread; it sends on a thread of its own, and acknowledgements arrive on the producer's. Sends
- * each record once: the producer retries.
+ * <p>Started and stopped by one thread; it sends on a thread of its own, and acknowledgements arrive on the producer's.
+ * Sends each record once: the producer retries.
  */
 public final class LoadGenerator implements AutoCloseable {
     /** After a longer stall the missed records are skipped, so that a burst does not hide the next gap. */
@@ -78,7 +78,10 @@ public final class LoadGenerator implements AutoCloseable {
         return lastError;
     }
 
-    /** Stops sending, and waits until each record is acknowledged or has failed: at most the producer's delivery timeout. */
+    /**
+     * Stops sending, and waits until each record is acknowledged or has failed: at most the producer's delivery
+     * timeout.
+     */
     public void finish() {
         stopped = true;
         try {

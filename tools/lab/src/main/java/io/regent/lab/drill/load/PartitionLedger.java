@@ -50,7 +50,10 @@ public final class PartitionLedger {
         return sent++;
     }
 
-    /** As {@link #nextSequence}, for a record that does not come from the producer: it has no place in the order of records. */
+    /**
+     * As {@link #nextSequence}, for a record that does not come from the producer: it has no place in the order of
+     * records.
+     */
     synchronized int nextDirectSequence() {
         direct.set(sent);
         return sent++;
@@ -91,7 +94,9 @@ public final class PartitionLedger {
         }
     }
 
-    /** Starts a round: {@link #writableAgainNanos} is then the first acknowledgement of a record sent after the kill. */
+    /**
+     * Starts a round: {@link #writableAgainNanos} is then the first acknowledgement of a record sent after the kill.
+     */
     synchronized void killed(long atNanos) {
         killedNanos = atNanos;
         firstAckAfterKillNanos = 0;

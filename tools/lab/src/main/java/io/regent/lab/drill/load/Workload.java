@@ -28,8 +28,8 @@ public record Workload(
         boolean transactions,
         boolean consumerGroups) {
     /**
-     * A record every 20 ms for each partition, which is the resolution of a gap. Twice this rate keeps two slow cores busy before
-     * any kill, and gaps would show the wait for a core.
+     * A record every 20 ms for each partition, which is the resolution of a gap. Twice this rate keeps two slow cores
+     * busy before any kill, and gaps would show the wait for a core.
      */
     public static final long DEFAULT_RATE_PER_PARTITION = 50;
 

@@ -7,7 +7,8 @@ import java.io.IOException;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Holds an idle connection to a broker, to learn when the operating system closes it: the first sign of the broker's death.
+ * Holds an idle connection to a broker, to learn when the operating system closes it: the first sign of the broker's
+ * death.
  *
  * <p>Calls the listener at most once, on a daemon thread of its own.
  */

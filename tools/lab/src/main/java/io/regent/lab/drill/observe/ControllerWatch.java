@@ -22,8 +22,8 @@ import org.apache.zookeeper.data.Stat;
 /**
  * Watches {@code /controller} in ZooKeeper, and reports when it is deleted and which broker creates it.
  *
- * <p>The listener is called on ZooKeeper's event thread ({@code gone}) and on a thread of this class ({@code elected}). Changes
- * no znode.
+ * <p>The listener is called on ZooKeeper's event thread ({@code gone}) and on a thread of this class ({@code elected}).
+ * Changes no znode.
  */
 public final class ControllerWatch implements AutoCloseable {
     private static final String PATH = "/controller";
@@ -72,8 +72,8 @@ public final class ControllerWatch implements AutoCloseable {
     }
 
     /**
-     * Continues the watch in a new session with these servers, and reports the controller that it finds there. This saves the
-     * time that the old session would spend on a lost server, or between its attempts to connect.
+     * Continues the watch in a new session with these servers, and reports the controller that it finds there. This
+     * saves the time that the old session would spend on a lost server, or between its attempts to connect.
      *
      * @param servers on this machine, since the time of an election is taken from their clock
      */
@@ -122,7 +122,10 @@ public final class ControllerWatch implements AutoCloseable {
         return view.curator();
     }
 
-    /** Uses ZooKeeper's own client: Curator's first background call would load classes on the thread that times the events. */
+    /**
+     * Uses ZooKeeper's own client: Curator's first background call would load classes on the thread that times the
+     * events.
+     */
     private void arm(EventType after) {
         AsyncCallback.StatCallback reply = (int code, String path, Object context, Stat stat) -> {
             if (code == KeeperException.Code.OK.intValue() && after == EventType.NodeDeleted) {

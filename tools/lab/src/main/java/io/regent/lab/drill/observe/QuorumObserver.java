@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Asks the voters of a KRaft quorum themselves which one leads. A broker would forward the request to the leader that it
- * knows, and would not respond for 30 seconds if that leader hangs: KRaft would look slower than it is.
+ * Asks the voters of a KRaft quorum themselves which one leads. A broker would forward the request to the leader that
+ * it knows, and would not respond for 30 seconds if that leader hangs: KRaft would look slower than it is.
  *
  * <p>One thread.
  */

@@ -59,7 +59,10 @@ public interface ClusterUnderTest extends AutoCloseable {
         throw new CommandFailure("only --fault kill is supported on " + description());
     }
 
-    /** Starts a broker again that was killed or is shutting down, without waiting until it serves. Returns a description for the timeline. */
+    /**
+     * Starts a broker again that was killed or is shutting down, without waiting until it serves. Returns a description
+     * for the timeline.
+     */
     String restart(BrokerAddress victim);
 
     /** Stops and deletes everything that the drill itself has started. */

@@ -3,7 +3,10 @@ package io.regent.lab.drill.system;
 import io.regent.cli.node.EnsembleTimes;
 import java.util.List;
 
-/** The ZooKeeper servers of a drill's own cluster, by their numbers from 1. Only running, reachable servers may be named. Any thread. */
+/**
+ * The ZooKeeper servers of a drill's own cluster, by their numbers from 1. Only running, reachable servers may be
+ * named. Any thread.
+ */
 public interface Ensemble {
     /** What a server does. */
     enum Role {

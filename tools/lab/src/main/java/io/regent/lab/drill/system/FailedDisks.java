@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Makes log directories unusable and repairs them. Each directory is renamed and replaced by a file, which also stops processes
- * that run as root.
+ * Makes log directories unusable and repairs them. Each directory is renamed and replaced by a file, which also stops
+ * processes that run as root.
  *
  * <p>One thread.
  */

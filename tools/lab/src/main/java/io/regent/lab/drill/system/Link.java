@@ -18,11 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A route from some clients to one server on this machine: a proxy that forwards connections, and can be cut. While it is cut it
- * behaves like a network that drops all packets. Connections stay open and silent, new ones are not accepted, and what was sent
- * arrives when the link is restored.
+ * A route from some clients to one server on this machine: a proxy that forwards connections, and can be cut. While it
+ * is cut it behaves like a network that drops all packets. Connections stay open and silent, new ones are not accepted,
+ * and what was sent arrives when the link is restored.
  *
- * <p>While the server does not listen, the link refuses connections, too, so that both look alike to those who watch the server.
+ * <p>While the server does not listen, the link refuses connections, too, so that both look alike to those who watch
+ * the server.
  *
  * <p>Any thread. Its own threads end with {@link #close} or with the JVM.
  */
@@ -76,7 +77,9 @@ final class Link implements AutoCloseable {
         return address.getPort();
     }
 
-    /** Stops forwarding at once. This is the quick first half of {@link #cut}, by which many links fall silent together. */
+    /**
+     * Stops forwarding at once. This is the quick first half of {@link #cut}, by which many links fall silent together.
+     */
     synchronized void silence() {
         if (!gate.isShut()) {
             held.drainPermits();

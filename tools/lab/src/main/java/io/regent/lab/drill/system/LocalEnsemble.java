@@ -12,8 +12,8 @@ import java.util.Optional;
 import javax.management.ObjectName;
 
 /**
- * Reads and controls ZooKeeper's servers through JMX. Unlike a four-letter word, this needs no new connection and no TLS handshake
- * for each question, which would slow down the election that is being timed. Any thread.
+ * Reads and controls ZooKeeper's servers through JMX. Unlike a four-letter word, this needs no new connection and no
+ * TLS handshake for each question, which would slow down the election that is being timed. Any thread.
  */
 final class LocalEnsemble implements Ensemble {
     private static final ObjectName ALL = NodeBeans.name("org.apache.ZooKeeperService:*");

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A network namespace of Linux. It has no name, and lasts as long as a child process that ends with this JVM. So the namespace and
- * its devices go with the JVM, however that ends.
+ * A network namespace of Linux. It has no name, and lasts as long as a child process that ends with this JVM. So the
+ * namespace and its devices go with the JVM, however that ends.
  *
  * <p>One thread.
  */

@@ -154,7 +154,10 @@ final class NamespaceNetwork implements Network {
         return new LocalCluster(files, new EnteringLauncher(launcher, prefixes), state.at(hosts));
     }
 
-    /** The JMX agent that {@link LocalEnsemble} starts would otherwise accept connections only from the server's own namespace. */
+    /**
+     * The JMX agent that {@link LocalEnsemble} starts would otherwise accept connections only from the server's own
+     * namespace.
+     */
     private List<String> withReachableBeans(NodeName server) {
         return List.of(
                 "env",

@@ -14,7 +14,8 @@ import java.util.SortedMap;
 /** The connections of a drill's own cluster, from which nodes can be cut off. One thread. */
 interface Network extends AutoCloseable {
     /**
-     * Network namespaces where the user may make them, and proxies elsewhere or with {@code -Dregent.no.namespaces=true}.
+     * Network namespaces where the user may make them, and proxies elsewhere or with
+     * {@code -Dregent.no.namespaces=true}.
      *
      * @param controllerPorts in KRaft mode the port of each controller, by the node's id; empty with ZooKeeper
      */

@@ -195,7 +195,10 @@ public final class OwnCluster implements ClusterUnderTest {
         return byId;
     }
 
-    /** From the start of the brokers' processes until all served. ZooKeeper ran by then, or KRaft's directories were formatted. */
+    /**
+     * From the start of the brokers' processes until all served. ZooKeeper ran by then, or KRaft's directories were
+     * formatted.
+     */
     public long startMs() {
         return startMs;
     }

@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a drill can do to the nodes that it has started itself, and not to those of the user's cluster. Most methods return a
- * description for the timeline.
+ * What a drill can do to the nodes that it has started itself, and not to those of the user's cluster. Most methods
+ * return a description for the timeline.
  *
  * <p>One thread.
  */

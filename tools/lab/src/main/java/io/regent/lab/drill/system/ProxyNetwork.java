@@ -20,10 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The connections of a local cluster, each over a {@link Link} of its own, so that one node can be cut off from the others.
+ * The connections of a local cluster, each over a {@link Link} of its own, so that one node can be cut off from the
+ * others.
  *
- * <p>A broker chooses the listener by which it reaches the others with its own inter.broker.listener.name. So each broker gets a
- * listener for each other one: at {@code FROM_2} only broker 2 connects. Brokers of Apache Kafka do the same.
+ * <p>A broker chooses the listener by which it reaches the others with its own inter.broker.listener.name. So each
+ * broker gets a listener for each other one: at {@code FROM_2} only broker 2 connects. Brokers of Apache Kafka do the
+ * same.
  *
  * <p>One thread.
  */
@@ -145,7 +147,9 @@ final class ProxyNetwork implements Network {
         return link.port();
     }
 
-    /** Gives each server its own list of members, in which links stand for the quorum and election ports of the others. */
+    /**
+     * Gives each server its own list of members, in which links stand for the quorum and election ports of the others.
+     */
     private void connect(List<NodeName> servers) {
         // A link could not replace the greeting inside TLS.
         servers.forEach(server -> serverSettings.put(server, new HashMap<>(Map.of("sslQuorum", "false"))));
@@ -163,8 +167,9 @@ final class ProxyNetwork implements Network {
     }
 
     /**
-     * On an election port, a server sends a version, its number and its own address. The receiver may call back at that address,
-     * which would bypass the links. This returns the protocol's older greeting, the number alone, so the receiver uses its own list.
+     * On an election port, a server sends a version, its number and its own address. The receiver may call back at that
+     * address, which would bypass the links. This returns the protocol's older greeting, the number alone, so the
+     * receiver uses its own list.
      */
     private static byte[] withoutAddress(InputStream client) throws IOException {
         DataInputStream greeting = new DataInputStream(client);

@@ -6,8 +6,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The nodes that fail together: those of one host, or of one rack. Host N has broker N and, if there is one, ZooKeeper server N.
- * The hosts are dealt to the racks in turn. Immutable.
+ * The nodes that fail together: those of one host, or of one rack. Host N has broker N and, if there is one, ZooKeeper
+ * server N. The hosts are dealt to the racks in turn. Immutable.
  *
  * @param brokers their ids
  * @param servers the numbers of its ZooKeeper servers

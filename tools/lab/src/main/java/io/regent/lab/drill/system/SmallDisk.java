@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts brokers each of which sees a small file system in place of one of its directories: a tmpfs in a mount namespace, which
- * Linux gives to ordinary users as well. It is empty at each start of the broker, like a new disk.
+ * Starts brokers each of which sees a small file system in place of one of its directories: a tmpfs in a mount
+ * namespace, which Linux gives to ordinary users as well. It is empty at each start of the broker, like a new disk.
  *
  * <p>Immutable; any thread.
  *

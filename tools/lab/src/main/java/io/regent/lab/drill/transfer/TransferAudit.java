@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Compares what a {@code read_committed} consumer finds in the accounts with the ledger. A write without a response may be
- * there in full, or not at all.
+ * Compares what a {@code read_committed} consumer finds in the accounts with the ledger. A write without a response may
+ * be there in full, or not at all.
  *
  * <p>One thread; no IO.
  */

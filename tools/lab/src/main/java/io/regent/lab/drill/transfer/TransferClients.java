@@ -31,7 +31,10 @@ record TransferClients(KafkaClients clients, String prefix) {
         return prefix + ACCOUNTS;
     }
 
-    /** Ids that differ by one in their last character belong to neighbouring partitions, and so mostly to different coordinators. */
+    /**
+     * Ids that differ by one in their last character belong to neighbouring partitions, and so mostly to different
+     * coordinators.
+     */
     private String id(int worker) {
         return prefix + "-transfers-" + worker;
     }

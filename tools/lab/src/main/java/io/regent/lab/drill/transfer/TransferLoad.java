@@ -15,7 +15,10 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/** Runs transfers in transactions while a drill's faults happen, and checks the accounts at the end. Used once, by one thread. */
+/**
+ * Runs transfers in transactions while a drill's faults happen, and checks the accounts at the end. Used once, by one
+ * thread.
+ */
 public final class TransferLoad implements AutoCloseable {
     /** One for each broker of the usual cluster, so that the victim is likely to coordinate one. */
     private static final int WORKERS = 3;

@@ -15,8 +15,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Places orders in one partition and processes them. After an abort or an error it continues from the offset that the cluster has
- * committed, and never from its own memory: so each order happens once only if offsets and records are committed as one.
+ * Places orders in one partition and processes them. After an abort or an error it continues from the offset that the
+ * cluster has committed, and never from its own memory: so each order happens once only if offsets and records are
+ * committed as one.
  *
  * <p>Runs on one thread, until it has finished or is interrupted. Any thread may call the other methods.
  */

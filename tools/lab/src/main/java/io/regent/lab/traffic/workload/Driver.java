@@ -83,7 +83,8 @@ final class Driver implements AutoCloseable {
     }
 
     /**
-     * Sends for this time or this many requests, and waits for the senders' responses. Requests that were due in time are all sent.
+     * Sends for this time or this many requests, and waits for the senders' responses. Requests that were due in time
+     * are all sent.
      *
      * @param pace requests a second of all senders together, or {@link #UNPACED}
      */

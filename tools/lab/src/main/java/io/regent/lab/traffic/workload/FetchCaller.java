@@ -15,7 +15,10 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.FetchMetadata;
 
-/** A consumer with a fetch session (KIP-227) and the limits of Kafka's. It fails unless it gets each offset once, in order. */
+/**
+ * A consumer with a fetch session (KIP-227) and the limits of Kafka's. It fails unless it gets each offset once, in
+ * order.
+ */
 final class FetchCaller implements Caller {
     private static final int MAX_WAIT_MS = 500;
     private static final int PARTITION_BYTES = 1 << 20;
@@ -32,8 +35,8 @@ final class FetchCaller implements Caller {
     private long records;
 
     /**
-     * @param backlog if present, the offset at which it starts again from 0, and each response counts as a unit of work; otherwise each
-     *     batch counts, from the time in its stamp
+     * @param backlog if present, the offset at which it starts again from 0, and each response counts as a unit of
+     *     work; otherwise each batch counts, from the time in its stamp
      */
     FetchCaller(LoadTopic topic, List<Integer> partitions, short version, OptionalLong backlog) {
         this.topic = topic;

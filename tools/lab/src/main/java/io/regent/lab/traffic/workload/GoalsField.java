@@ -2,7 +2,9 @@ package io.regent.lab.traffic.workload;
 
 import java.util.Optional;
 
-/** The ratios in the JSON field {@code goals}. The field exists for scripts written for 0.1; nothing is judged by it. */
+/**
+ * The ratios in the JSON field {@code goals}. The field exists for scripts written for 0.1; nothing is judged by it.
+ */
 final class GoalsField {
     private GoalsField() {}
 

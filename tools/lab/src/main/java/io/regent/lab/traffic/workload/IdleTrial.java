@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Measures clusters that have many partitions and no clients. They run side by side, since they leave the cores free. One thread. */
+/**
+ * Measures clusters that have many partitions and no clients. They run side by side, since they leave the cores free.
+ * One thread.
+ */
 final class IdleTrial {
     private final Map<String, Servers> systems = new LinkedHashMap<>();
 

@@ -17,7 +17,10 @@ import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.NetworkSend;
 
-/** A non-blocking connection with one request in flight. Kafka's channel does the framing, TLS and the login. One thread. */
+/**
+ * A non-blocking connection with one request in flight. Kafka's channel does the framing, TLS and the login. One
+ * thread.
+ */
 final class Link implements Closeable {
     /** A Fetch returns 1 MB of a partition, and the load reads that much from one partition only. */
     private static final int MAX_RESPONSE_BYTES = 4 << 20;
@@ -72,7 +75,9 @@ final class Link implements Closeable {
         channel.maybeCompleteSend();
     }
 
-    /** Continues to write or to read. Returns the response, valid until the next call, or null while it is incomplete. */
+    /**
+     * Continues to write or to read. Returns the response, valid until the next call, or null while it is incomplete.
+     */
     ByteBuffer poll() throws IOException {
         if (channel.hasSend()) {
             write();

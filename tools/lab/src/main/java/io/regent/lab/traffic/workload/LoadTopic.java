@@ -91,7 +91,8 @@ record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
     }
 
     /**
-     * Reads the files of every broker. They hold all that was acknowledged, because each replica is needed for an acknowledgement.
+     * Reads the files of every broker. They hold all that was acknowledged, because each replica is needed for an
+     * acknowledgement.
      *
      * @param fault describes what is wrong with the batches of one broker
      * @throws CommandFailure with the first fault

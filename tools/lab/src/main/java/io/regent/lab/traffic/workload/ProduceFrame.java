@@ -16,7 +16,9 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** An idempotent Produce request with {@code acks=all}, serialized once and patched in place for each send. One thread. */
+/**
+ * An idempotent Produce request with {@code acks=all}, serialized once and patched in place for each send. One thread.
+ */
 final class ProduceFrame {
     private static final int CORRELATION_ID_AT = 8;
     private static final int CRC_AT = 17;

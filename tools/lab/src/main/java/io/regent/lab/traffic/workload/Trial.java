@@ -19,7 +19,10 @@ final class Trial implements AutoCloseable {
 
     private static final Duration PACED_TURN = Duration.ofMillis(500);
 
-    /** The compilers are done when they use less than this share of the servers' processor time in a turn, twice in a row. */
+    /**
+     * The compilers are done when they use less than this share of the servers' processor time in a turn, twice in a
+     * row.
+     */
     private static final double QUIET_SHARE = 0.02;
 
     private static final int QUIET_TURNS = 2;

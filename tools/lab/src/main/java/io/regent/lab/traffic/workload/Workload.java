@@ -76,7 +76,10 @@ public enum Workload {
     @SuppressWarnings("ImmutableEnumChecker") // The record is immutable.
     final Setup setup;
 
-    /** Requests a second at which the latency is measured: about a third of what Kafka sustains on two cores. 0 if it has no pace. */
+    /**
+     * Requests a second at which the latency is measured: about a third of what Kafka sustains on two cores. 0 if it
+     * has no pace.
+     */
     final int pace;
 
     Workload(Kind kind, Writes writes, Setup setup, int pace) {

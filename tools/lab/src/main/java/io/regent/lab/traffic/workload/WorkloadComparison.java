@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Runs workloads on one system after the other, and prints the results as they come. Workloads with the same setup share a cluster, and
- * so its warm-up. A failure ends the workloads of that cluster only. One thread.
+ * Runs workloads on one system after the other, and prints the results as they come. Workloads with the same setup
+ * share a cluster, and so its warm-up. A failure ends the workloads of that cluster only. One thread.
  */
 public final class WorkloadComparison {
     /** One broker has the cores to itself, and less code to compile. */
@@ -34,7 +34,9 @@ public final class WorkloadComparison {
     /** The share of a cluster's warm-up that its first workload leaves for the others. */
     private static final double WARM_UP_SHARE_OF_OTHERS = 0.4;
 
-    /** The floor has little to compile and no background work, so this is enough for its warm-up and for each figure. */
+    /**
+     * The floor has little to compile and no background work, so this is enough for its warm-up and for each figure.
+     */
     private static final Duration FLOOR_TIME = Duration.ofSeconds(2);
 
     /** An idle broker's work is periodic and little, so it is watched for this many times as long as a load. */

@@ -42,7 +42,10 @@ record Writes(
         return new Writes(6, 6, 1, BACKLOG.records, BACKLOG.valueBytes, codec, false);
     }
 
-    /** The partitions of each request that a connection repeats. Partition p is led by the broker with the index p % brokers. */
+    /**
+     * The partitions of each request that a connection repeats. Partition p is led by the broker with the index p %
+     * brokers.
+     */
     List<List<Integer>> requestsOf(int connection, int brokers) {
         if (!rotating) {
             return List.of(List.of(connection % partitions));

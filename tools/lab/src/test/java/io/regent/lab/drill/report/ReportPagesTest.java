@@ -28,7 +28,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.openqa.selenium.By;
 import picocli.CommandLine;
 
-/** The pages of {@code --html} in Chromium. With {@code -Dreports=DIR}, the layout of the pages in that directory is tested too. */
+/**
+ * The pages of {@code --html} in Chromium. With {@code -Dreports=DIR}, the layout of the pages in that directory is
+ * tested too.
+ */
 @Tag("thorough")
 class ReportPagesTest {
     private static final String MARKUP = "\"></pre></title><img src=x onerror=alert(1)><script>alert(1)</script>&amp;";

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nothing listens in the broker's namespace: a packet that arrives there is refused, and one that is dropped gets no answer. */
+/**
+ * Nothing listens in the broker's namespace: a packet that arrives there is refused, and one that is dropped gets no
+ * answer.
+ */
 class NamespaceNetworkTest {
     private static final int PORT = 9092;
     private static final int ANSWER_TIMEOUT_MS = 30_000;

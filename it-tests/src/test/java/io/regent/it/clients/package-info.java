@@ -1,0 +1,2 @@
+/** Clients of several vendors and Apache Kafka's tools, with groups and transactions. */
+package io.regent.it.clients;

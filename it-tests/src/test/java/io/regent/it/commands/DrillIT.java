@@ -1,0 +1,310 @@
+package io.regent.it.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.regent.cli.node.NodeProcess;
+import io.regent.cli.node.ProcessTable;
+import io.regent.it.fixtures.ItCluster;
+import io.regent.it.fixtures.PeerProcess;
+import java.io.BufferedReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The drill command: no acknowledged record is lost, whichever broker is killed and however its death is detected. */
+class DrillIT {
+
+    private static final Pattern LONGEST_GAP = Pattern.compile("\"longestGapMs\" : ([0-9.]+)");
+    private static final int LONG_SESSION_MS = 40_000;
+
+    /**
+     * The default rate resolves gaps of 20 ms, and keeps a core busy for that. Drills that last long and measure no gap
+     * take this one. Those that test the faults kill and power keep the default, so that many requests are under way.
+     */
+    private static final String LOW_RATE = "--rate=96";
+
+    /** A silent fault otherwise lasts until clients with default settings time out, after 30 seconds or more. */
+    private static final String NO_APPLICATIONS = "--no-applications";
+
+    @Tag("thorough")
+    @Test
+    void controllersKilledOneAfterTheOtherLoseAndDuplicateNothing(@TempDir Path directory) throws Exception {
+        Path html = directory.resolve("report.html");
+        String report = PeerProcess.regent(
+                "drill",
+                "--kills",
+                "3",
+                "--pause",
+                "1",
+                "--transactions",
+                "--past=partitions=10,bytes=1MB,commits=600",
+                "--html=" + html);
+        assertThat(report)
+                .contains("a past of 10 partitions")
+                .containsPattern("Pause of commits, ms +[1-9]")
+                .containsPattern("Pause of transactions, ms +[1-9]")
+                .containsPattern("Offsets that went back +0")
+                .containsPattern("did not resume +0");
+        assertThat(report).containsPattern("committed +[1-9]").containsPattern("aborted +[1-9]");
+        assertThat(List.of(report, Files.readString(html)))
+                .allMatch(text -> text.contains("Each order was processed exactly once"));
+        assertThat(report).contains("Kill 3 of 3", "elected", "in the ISR", "Nothing acknowledged was lost.");
+        assertThat(report).containsPattern("lost\\s+0").containsPattern("duplicated\\s+0");
+    }
+
+    @Tag("thorough")
+    @Test
+    void aKilledLeaderLosesNothingWhenDeathsAreDetectedByTheSessionOnly() throws Exception {
+        killALeader(Map.of(), "--override=regent.failure.detection=session", sessionTimeout(6_000));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aSecuredClusterLosesNothingInAKillOrACutByProxiesAndItsReportsSaySo(@TempDir Path directory) throws Exception {
+        Path plan = Files.writeString(
+                directory.resolve("secure.drill"),
+                "--secure --pause 1 --expect 60000 --group-protocol consumer\nkill\ncut --victim controller");
+        Path json = directory.resolve("figures.json");
+        Path html = directory.resolve("report.html");
+        String report = PeerProcess.run(
+                        PeerProcess.regentCommand(
+                                List.of("-Dregent.no.namespaces=true"),
+                                "drill",
+                                NO_APPLICATIONS,
+                                "--plan=" + plan,
+                                "--json=" + json,
+                                "--html=" + html),
+                        "")
+                .succeeded();
+
+        assertThat(report).contains("Nothing acknowledged was lost.");
+        assertThat(report)
+                .contains("No member lost a partition, and no assignment was lost.")
+                .doesNotContain("never changed");
+        assertThat(Files.readString(json)).contains("\"secured\" : true");
+        assertThat(List.of(report, Files.readString(json), Files.readString(html)))
+                .allSatisfy(text -> assertThat(text)
+                        .contains("secured by SASL_SSL with SCRAM-SHA-512")
+                        .doesNotContain("LoginModule"));
+    }
+
+    /** The system's message for a refused connection depends on the locale; {@code .ci/run} installs this one. */
+    @Test
+    void aDeathIsDetectedLongBeforeTheSessionEndsOnAGermanSystemToo(@TempDir Path directory) throws Exception {
+        Path json = directory.resolve("figures.json");
+        killALeader(Map.of("LC_ALL", "de_DE.UTF-8"), sessionTimeout(LONG_SESSION_MS), "--json=" + json);
+        Matcher longestGap = LONGEST_GAP.matcher(Files.readString(json));
+        assertThat(longestGap.find()).isTrue();
+        assertThat(Double.parseDouble(longestGap.group(1))).isLessThan(LONG_SESSION_MS / 2.0);
+    }
+
+    /**
+     * Faults share a drill if they need the same kind of cluster. How soon writes go on depends on the machine, so any
+     * time is expected.
+     */
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "stop restart hang session znode",
+                "cut cut-zookeeper",
+                "zookeeper host",
+                "reassign disk",
+                "stall"
+            })
+    void theClusterHealsFromEachFaultAndLosesNothing(String faults, @TempDir Path directory) throws Exception {
+        List<String> lines = List.of(faults.split(" "));
+        Path plan = Files.write(directory.resolve("faults.drill"), lines);
+
+        String report =
+                PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", "--expect=60000", LOW_RATE, NO_APPLICATIONS);
+
+        assertThat(report)
+                .contains(lines.stream().map(fault -> fault + ": as expected").toList())
+                .contains("Nothing acknowledged was lost.")
+                .containsPattern("duplicated\\s+0");
+    }
+
+    @Tag("long")
+    @Test
+    void theClusterHealsOverASlowZooKeeperAndLosesNothing(@TempDir Path directory) throws Exception {
+        theClusterHealsFromEachFaultAndLosesNothing("slow-zookeeper", directory);
+    }
+
+    /** The drill's exit code judges the plan, the broker, the throttles and the rate. */
+    @Tag("thorough")
+    @Test
+    void aDrainEndsAtItsRateThoughTheControllerIsKilledTwice() throws Exception {
+        String report =
+                PeerProcess.regent("drill", "--fault=drain", "--pause=0", "--expect=60000", LOW_RATE, NO_APPLICATIONS);
+
+        assertThat(report)
+                .containsPattern("Controllers killed meanwhile +2")
+                .containsPattern("Replicas left on the broker +0")
+                .containsPattern("Throttles left +0")
+                .contains("drain: as expected", "is released", "Nothing acknowledged was lost.");
+    }
+
+    @Tag("long")
+    @Test
+    void aSecuredClusterIsDrainedTwiceAndThenLosesItsLastBroker(@TempDir Path directory) throws Exception {
+        Path plan = Files.writeString(
+                directory.resolve("drain.drill"),
+                "--secure --pause 1 --expect 60000\ndrain --kills 2\nkill --victim 4");
+        Path json = directory.resolve("figures.json");
+        Path html = directory.resolve("report.html");
+
+        String report =
+                PeerProcess.regent("drill", NO_APPLICATIONS, "--plan=" + plan, "--json=" + json, "--html=" + html);
+
+        assertThat(report).contains("Drain 2 of 2", "Kill 1 of 1", "Nothing acknowledged was lost.");
+        assertThat(Files.readString(json)).contains("\"measuredBytesPerSecond\"", "\"throttlesLeft\" : 0");
+        assertThat(Files.readString(html)).contains("Measured rate");
+    }
+
+    @Test
+    @Tag("thorough")
+    void singleAndStaggeredPowerCutsLoseNothingWhileReplicasAreWhole(@TempDir Path directory) throws Exception {
+        Path plan = Files.writeString(
+                directory.resolve("power.drill"), "power --expect 60000\npower --victims 3 --stagger 500 --damaged 1");
+
+        assertThat(PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", NO_APPLICATIONS, sessionTimeout(6_000)))
+                .contains("500 ms apart", "tails lost", "Nothing acknowledged was lost.")
+                .containsPattern("duplicated\\s+0");
+    }
+
+    @Test
+    @Tag("thorough")
+    void recordsThatAllReplicasLoseAreNotBlamedOnTheFailover() throws Exception {
+        PeerProcess.Result result = PeerProcess.run(
+                PeerProcess.regentCommand(
+                        List.of(),
+                        "drill",
+                        "--fault=power",
+                        "--victims=3",
+                        "--pause=1",
+                        NO_APPLICATIONS,
+                        sessionTimeout(6_000)),
+                "");
+
+        assertThat(result.output())
+                .contains("no system could keep them. The failover lost none.")
+                .doesNotContain("gave up");
+        assertThat(result.exitCode()).isEqualTo(1);
+    }
+
+    /** ZooKeeper elects another leader only if the cut also silences the ports between its servers. */
+    @Test
+    @Tag("thorough")
+    void withoutNamespacesProxiesCutOffAHostWithZooKeepersLeader() throws Exception {
+        List<String> command = PeerProcess.regentCommand(
+                List.of("-Dregent.no.namespaces=true"),
+                "drill",
+                "--fault=host",
+                "--by=cut",
+                "--victim=both",
+                LOW_RATE,
+                NO_APPLICATIONS,
+                "--pause=1",
+                "--expect=60000");
+
+        assertThat(PeerProcess.run(command, "").succeeded())
+                .contains(
+                        "connected by proxies",
+                        "ZK elected",
+                        "ZK writable",
+                        "leaders moved",
+                        "Nothing acknowledged was lost.");
+    }
+
+    @Test
+    @Tag("long")
+    void nineSecuredBrokersLoseEachKindOfRackAndNoRecord(@TempDir Path directory) throws Exception {
+        Path plan = Files.writeString(
+                directory.resolve("zone.drill"),
+                "--secure --brokers 9 --pause 1 --expect 60000\nzone --by cut --victim each --kills 3\nzone --victim both");
+
+        assertThat(PeerProcess.regent("drill", "--plan=" + plan, NO_APPLICATIONS))
+                .contains("Zone 3 of 3", "ZK elected", "Nothing acknowledged was lost.");
+    }
+
+    @Tag("thorough")
+    @Test
+    void aDrillThatIsKilledLeavesNoProcessAndNoClusterBehind(@TempDir Path directory) throws Exception {
+        List<String> command = PeerProcess.regentCommand(
+                List.of("-Djava.io.tmpdir=" + directory),
+                "drill",
+                "--fault=hang",
+                "--pause=0",
+                LOW_RATE,
+                NO_APPLICATIONS);
+        Process drill = new ProcessBuilder(command).redirectErrorStream(true).start();
+        List<NodeProcess> nodes;
+        try (BufferedReader output = drill.inputReader()) {
+            assertThat(output.lines().anyMatch(line -> line.contains("is paused")))
+                    .isTrue();
+            nodes = drill.children().map(NodeProcess::of).toList();
+        } finally {
+            drill.destroyForcibly();
+        }
+        // ZooKeeper, the brokers, and the shell that deletes their files.
+        assertThat(nodes).hasSize(5);
+        await().atMost(ItCluster.TIMEOUT)
+                .until(() -> nodes.stream()
+                        .noneMatch(node -> ProcessTable.stateOf(node).alive()));
+        assertThat(directory).isDirectoryNotContaining("glob:**/regent-*");
+    }
+
+    private static String sessionTimeout(int timeoutMs) {
+        return "--override=zookeeper.session.timeout.ms=" + timeoutMs;
+    }
+
+    private static void killALeader(Map<String, String> environment, String... options) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of("drill", "--pause=1", "--victim=leader", "--expect=60000"));
+        arguments.addAll(List.of(options));
+        String report = PeerProcess.regent(environment, arguments.toArray(String[]::new));
+        assertThat(report).contains("Nothing acknowledged was lost.");
+        assertThat(report).containsPattern("duplicated\\s+0");
+    }
+
+    @Tag("thorough")
+    @Test
+    void aDrillThatIsInterruptedLeavesNoTopicInTheUsersCluster() throws Exception {
+        try (ItCluster own = ItCluster.start(1, Map.of());
+                Admin admin = own.admin()) {
+            List<String> command = PeerProcess.regentCommand(
+                    List.of(),
+                    "drill",
+                    "--bootstrap=" + own.bootstrap(),
+                    "--kill-command=false",
+                    "--replication-factor=1",
+                    "--min-insync-replicas=1",
+                    "--transactions",
+                    "--pause=600");
+            Process drill =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            try (BufferedReader output = drill.inputReader()) {
+                assertThat(output.lines().anyMatch(line -> line.startsWith("Transactions")))
+                        .isTrue();
+                drill.destroy();
+                assertThat(drill.onExit()).succeedsWithin(ItCluster.TIMEOUT);
+            } finally {
+                drill.destroyForcibly();
+            }
+            await().atMost(ItCluster.TIMEOUT)
+                    .until(() -> admin.listTopics().names().get(), Set::isEmpty);
+        }
+    }
+}

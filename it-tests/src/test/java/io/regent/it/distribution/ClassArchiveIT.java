@@ -1,0 +1,24 @@
+package io.regent.it.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.cli.node.RegentLauncher;
+import io.regent.it.fixtures.NodeArguments;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("thorough")
+class ClassArchiveIT {
+
+    @Test
+    void nodesStartFromAnArchiveOfTheirClasses() {
+        NodeArguments.useArchive();
+        String expected = Runtime.version().feature() >= 25 ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=";
+        assertThat(new RegentLauncher().brokerCommand(Path.of("server.properties")))
+                .filteredOn(option -> option.startsWith(expected))
+                .singleElement()
+                .satisfies(option -> assertThat(Path.of(option.substring(option.indexOf('=') + 1)))
+                        .isNotEmptyFile());
+    }
+}

@@ -1,0 +1,45 @@
+package io.regent.it.distribution;
+
+import io.regent.cli.common.Home;
+import io.regent.cli.node.RegentJvm;
+import io.regent.it.fixtures.PeerProcess;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The tarball that the build has made, unpacked, on a system that has only a Java runtime and a few POSIX tools. */
+record UnpackedPackage(Path home, Path tools) {
+    private static final List<String> TOOLS = List.of("sh", "cat", "cksum", "dirname", "readlink", "sed", "tr");
+
+    static UnpackedPackage in(Path directory, String name) throws Exception {
+        Path home = Files.createDirectory(directory.resolve(name));
+        try (DirectoryStream<Path> found =
+                Files.newDirectoryStream(Home.directory().resolve("dist/target"), "regent-*.tar.gz")) {
+            Path file = found.iterator().next();
+            PeerProcess.run(List.of("tar", "xzf", file.toString(), "--strip-components=1", "-C", home.toString()), "")
+                    .succeeded();
+        }
+        Path tools = Files.createDirectory(directory.resolve("path"));
+        for (String tool : TOOLS) {
+            Path installed = Stream.of("/usr/bin", "/bin")
+                    .map(each -> Path.of(each, tool))
+                    .filter(Files::isExecutable)
+                    .findFirst()
+                    .orElseThrow();
+            Files.createSymbolicLink(tools.resolve(tool), installed);
+        }
+        Files.createSymbolicLink(tools.resolve("java"), Path.of(RegentJvm.currentJava()));
+        return new UnpackedPackage(home, tools);
+    }
+
+    /** A process on that system, whose standard output and error go to the file. */
+    ProcessBuilder process(List<String> command, Path output) {
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        builder.environment().clear();
+        builder.environment().put("PATH", tools.toString());
+        return builder;
+    }
+}

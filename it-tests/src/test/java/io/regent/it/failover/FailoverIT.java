@@ -1,0 +1,137 @@
+package io.regent.it.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.cli.cluster.NodeName;
+import io.regent.cli.node.ActiveController;
+import io.regent.cli.node.ProcessState;
+import io.regent.cli.node.Signal;
+import io.regent.it.fixtures.AckedLoad;
+import io.regent.it.fixtures.ItCluster;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Kills, pauses and outages under acks=all load: no acknowledged record is lost, and the cluster recovers by itself.
+ */
+@Tag("thorough")
+class FailoverIT {
+
+    private static final AtomicInteger TOPICS = new AtomicInteger();
+
+    @AutoClose
+    private static ItCluster cluster;
+
+    private final String topic = "precious-" + TOPICS.incrementAndGet();
+
+    @AutoClose
+    private AckedLoad load;
+
+    @BeforeAll
+    static void startCluster() throws Exception {
+        // A paused broker is to lose its session. HungNodeIT has those that are found silent before.
+        cluster = ItCluster.start(
+                3, Map.of("zookeeper.session.timeout.ms", "6000", "regent.failure.silence.timeout.ms", "0"));
+    }
+
+    @BeforeEach
+    void startLoad() throws Exception {
+        cluster.restore();
+        cluster.create(new NewTopic(topic, 6, (short) 3).configs(Map.of("min.insync.replicas", "2")));
+        load = new AckedLoad(cluster.bootstrap(), topic);
+        load.awaitMore(100);
+    }
+
+    @Test
+    void aKilledControllerIsReplacedAndComesBackIntoTheIsr() throws Exception {
+        ActiveController first = cluster.controller();
+
+        cluster.kill(first.brokerId());
+        ActiveController second = cluster.awaitControllerAfter(first.epoch());
+        assertThat(second.brokerId()).isNotEqualTo(first.brokerId());
+        load.awaitMore(500);
+        cluster.awaitIsr(topic, 2);
+        cluster.startBroker(first.brokerId());
+
+        awaitFullIsr();
+        load.awaitMore(500);
+        load.stopAndVerify();
+    }
+
+    @Test
+    void aKilledBrokerThatRestartsAtOnceTruncatesAndRejoins() throws Exception {
+        int leader = cluster.leaderOf(topic, 0);
+        cluster.kill(leader);
+        cluster.startBroker(leader);
+
+        cluster.awaitServing(1, 2, 3);
+        awaitFullIsr();
+        load.awaitMore(500);
+        // So that the final check reads the log of this broker.
+        cluster.electPreferredLeaders(topic);
+        assertThat(cluster.leaderOf(topic, 0)).isEqualTo(leader);
+        load.stopAndVerify();
+    }
+
+    @Test
+    void aRollingRestartFailsNoProduce() throws Exception {
+        for (int broker : List.of(1, 2, 3)) {
+            cluster.shutDown(broker);
+            assertThat(cluster.logOf(broker)).contains("The controller has moved all leaders away");
+            load.awaitMore(200);
+            cluster.startBroker(broker);
+            cluster.awaitServing(broker);
+            awaitFullIsr();
+        }
+
+        load.stopAndVerify();
+        assertThat(load.failures()).isZero();
+    }
+
+    @Test
+    void aControllerPausedPastItsSessionIsFencedWhenItWakes() throws Exception {
+        ActiveController first = cluster.controller();
+
+        cluster.signal(first.brokerId(), Signal.STOP);
+        ActiveController second = cluster.awaitControllerAfter(first.epoch());
+        cluster.awaitIsr(topic, 2);
+        cluster.signal(first.brokerId(), Signal.CONT);
+
+        awaitFullIsr();
+        assertThat(cluster.controller()).isEqualTo(second);
+        assertThat(cluster.actsAsController(second.brokerId())).isTrue();
+        assertThat(cluster.actsAsController(first.brokerId())).isFalse();
+        assertThat(cluster.local().stateOf(NodeName.broker(first.brokerId()))).isEqualTo(ProcessState.RUNNING);
+        load.awaitMore(500);
+        load.stopAndVerify();
+    }
+
+    @Test
+    void leadersServeWithoutZooKeeperAndTheClusterRecoversWithIt() throws Exception {
+        cluster.stopZooKeeper();
+        load.awaitMore(2_000);
+        cluster.startZooKeeper();
+
+        ActiveController before = cluster.controller();
+        cluster.kill(before.brokerId());
+        cluster.awaitControllerAfter(before.epoch());
+        cluster.startBroker(before.brokerId());
+
+        cluster.awaitServing(before.brokerId());
+        awaitFullIsr();
+        load.awaitMore(500);
+        load.stopAndVerify();
+    }
+
+    /** Waits until all three replicas of each partition are in sync. */
+    private void awaitFullIsr() {
+        cluster.awaitIsr(topic, 3);
+    }
+}

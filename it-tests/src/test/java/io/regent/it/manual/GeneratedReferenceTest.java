@@ -1,0 +1,72 @@
+package io.regent.it.manual;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.cli.Main;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Generates the references of commands and of Regent's keys from the code, and fails if a page differs. With
+ * {@code -Ddocs.update=true} it rewrites the pages. The introduction of each page, up to its marker, is written by
+ * hand.
+ */
+class GeneratedReferenceTest {
+
+    private static final Path REFERENCE = Path.of(System.getProperty("regent.home", ".."), "docs", "reference");
+    private static final String MARKER = "<!-- GeneratedReferenceTest writes the rest of this page. -->\n";
+
+    @Test
+    void theCommandReferenceMatchesTheDefinitionOfEveryCommand() throws IOException {
+        check("commands.md", CommandReference.sections(Main.commandLine().getCommandSpec()));
+    }
+
+    @Test
+    void theKeyReferenceMatchesTheDefinitionOfEveryKeyOfRegent() throws IOException {
+        check(
+                "regent-keys.md",
+                BrokerConfig.definitions().values().stream()
+                        .filter(key -> key.name.startsWith("regent."))
+                        .sorted(Comparator.comparing(key -> key.name))
+                        .map(GeneratedReferenceTest::keySection));
+    }
+
+    private static String keySection(ConfigKey key) {
+        String defaultValue = ConfigDef.convertToString(key.defaultValue, key.type);
+        return """
+
+                ## %s
+
+                %s
+
+                Type: %s. Default: %s.%s
+                """.formatted(
+                        key.name,
+                        key.documentation,
+                        key.type.name().toLowerCase(Locale.ROOT),
+                        defaultValue == null || defaultValue.isEmpty() ? "empty" : "`" + defaultValue + "`",
+                        key.validator == null ? "" : " Values: " + key.validator);
+    }
+
+    private static void check(String name, Stream<String> sections) throws IOException {
+        Path page = REFERENCE.resolve(name);
+        String current = Files.readString(page);
+        assertThat(current).as(name).contains(MARKER);
+        String expected = current.substring(0, current.indexOf(MARKER)) + MARKER + sections.collect(joining());
+        if (Boolean.getBoolean("docs.update")) {
+            Files.writeString(page, expected);
+        }
+        assertThat(Files.readString(page))
+                .as("%s is stale. Run this test with -Ddocs.update=true, as CONTRIBUTING.md describes", name)
+                .isEqualTo(expected);
+    }
+}

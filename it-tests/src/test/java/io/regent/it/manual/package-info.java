@@ -1,0 +1,2 @@
+/** Checks of the manual against the repository. */
+package io.regent.it.manual;

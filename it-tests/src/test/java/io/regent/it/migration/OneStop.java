@@ -1,0 +1,185 @@
+package io.regent.it.migration;
+
+import io.regent.cli.cluster.NodeName;
+import io.regent.cli.cluster.Readiness;
+import io.regent.cli.common.ClientSettings;
+import io.regent.cli.node.NodeStarter;
+import io.regent.it.fixtures.ItCluster;
+import io.regent.it.fixtures.PeerProcess;
+import io.regent.it.fixtures.Settings;
+import io.regent.testing.TestPorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.awaitility.Awaitility;
+
+/**
+ * The move of a cluster to Kafka 4 by {@code regent migrate}, with a process for each command.
+ *
+ * <p>One thread. {@link #close} kills the dedicated controllers.
+ */
+final class OneStop implements AutoCloseable {
+    static final String KAFKA = "kafka-4";
+
+    /** On a busy machine, several JVMs of Kafka take minutes to start. */
+    static final Duration START_TIMEOUT = ItCluster.TIMEOUT.multipliedBy(5);
+
+    private final ItCluster cluster;
+    private final Path directory;
+    private final List<String> jvmOptions;
+    private final SortedMap<Integer, Integer> controllerPorts = new TreeMap<>();
+    private final Map<Integer, Process> dedicated = new TreeMap<>();
+
+    /**
+     * @param jvmOptions of the commands and the nodes
+     * @param controllers their ids; that of a broker makes a combined node
+     */
+    OneStop(ItCluster cluster, Path directory, List<String> jvmOptions, List<Integer> controllers) {
+        this.cluster = cluster;
+        this.directory = directory;
+        this.jvmOptions = jvmOptions;
+        controllers.forEach(id -> controllerPorts.put(id, TestPorts.next()));
+    }
+
+    /** The ids of all brokers and controllers. */
+    SortedSet<Integer> nodes() {
+        SortedSet<Integer> nodes = new TreeSet<>(controllerPorts.keySet());
+        nodes.addAll(cluster.local().state().brokerPorts().keySet());
+        return nodes;
+    }
+
+    Set<Integer> controllers() {
+        return controllerPorts.keySet();
+    }
+
+    private boolean isBroker(int node) {
+        return cluster.local().brokers().contains(NodeName.broker(node));
+    }
+
+    Path exportFile() {
+        return directory.resolve("cluster.export");
+    }
+
+    Path newProperties(int node) {
+        return directory.resolve("kraft-" + node + ".properties");
+    }
+
+    private Path logOf(int controller) {
+        return directory.resolve("controller-" + controller + ".log");
+    }
+
+    PeerProcess.Result check() throws Exception {
+        return run(command("check", 1));
+    }
+
+    PeerProcess.Result export() throws Exception {
+        String voters = controllerPorts.entrySet().stream()
+                .map(voter -> voter.getKey() + "@127.0.0.1:" + voter.getValue())
+                .collect(Collectors.joining(","));
+        return run(command("export", 1, "--controllers=" + voters, "--output=" + exportFile()));
+    }
+
+    List<String> applyCommand(int node) {
+        return command(
+                "apply",
+                node,
+                "--export=" + exportFile(),
+                "--output=" + newProperties(node),
+                "--set=initial.broker.registration.timeout.ms=" + START_TIMEOUT.toMillis(),
+                // Retention runs after 1 s instead of after 30 s, so that a test sees what it deletes.
+                "--set=log.initial.task.delay.ms=1000");
+    }
+
+    PeerProcess.Result apply(int node) throws Exception {
+        return run(applyCommand(node));
+    }
+
+    PeerProcess.Result undo(int node) throws Exception {
+        return run(command("undo", node));
+    }
+
+    PeerProcess.Result verify() throws Exception {
+        Path client = Settings.write(directory.resolve("client.properties"), cluster.clientSettings());
+        return run(PeerProcess.regentCommand(
+                List.of(),
+                "migrate",
+                "verify",
+                "--export=" + exportFile(),
+                "--bootstrap-server=" + cluster.bootstrap(),
+                "--command-config=" + client,
+                "--timeout=" + START_TIMEOUT.toSeconds() + "s"));
+    }
+
+    private List<String> command(String step, int node, String... options) {
+        Path old = cluster.local().files().properties(NodeName.broker(isBroker(node) ? node : 1));
+        List<String> words = new ArrayList<>(List.of("migrate", step, old.toString()));
+        if (!isBroker(node)) {
+            words.addAll(List.of("--controller=" + node, "--metadata-dir=" + directory.resolve("controller-" + node)));
+        }
+        words.addAll(List.of(options));
+        return PeerProcess.regentCommand(jvmOptions, words.toArray(String[]::new));
+    }
+
+    private static PeerProcess.Result run(List<String> command) throws Exception {
+        PeerProcess.Result result = PeerProcess.run(command, "");
+        System.out.println(
+                "--- " + command.subList(command.indexOf("migrate"), command.size()) + "\n" + result.output());
+        return result;
+    }
+
+    /** Starts Kafka 4 on the properties that {@link #apply} has written, and returns its process. */
+    Process start(int node) {
+        List<String> command = new ArrayList<>(
+                PeerProcess.builder(KAFKA, "kafka.Kafka", newProperties(node).toString())
+                        .command());
+        command.addAll(1, jvmOptions);
+        command.add(1, "-Dlog4j2.level=WARN");
+        if (isBroker(node)) {
+            return cluster.local().start(NodeName.broker(node), command);
+        }
+        dedicated.put(node, NodeStarter.start(command, logOf(node)));
+        return dedicated.get(node);
+    }
+
+    void awaitBrokers() {
+        new Readiness(cluster.local(), ClientSettings.of(cluster.clientSettings()), START_TIMEOUT.toMillis())
+                .awaitBrokers(cluster.local().brokers());
+    }
+
+    void kill(int node) {
+        if (isBroker(node)) {
+            cluster.kill(node);
+        } else {
+            dedicated.get(node).destroyForcibly().onExit().join();
+        }
+    }
+
+    /** Waits until the quorum has a leader and fulfils a condition. */
+    QuorumInfo awaitQuorum(String what, Predicate<QuorumInfo> expected) {
+        try (Admin admin = cluster.admin()) {
+            return Awaitility.await(what)
+                    .atMost(START_TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> admin.describeMetadataQuorum().quorumInfo().get(), expected);
+        }
+    }
+
+    @Override
+    public void close() {
+        for (int controller : dedicated.keySet()) {
+            kill(controller);
+            ItCluster.printLog("controller " + controller, logOf(controller));
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The ways from Regent to Apache Kafka, and back. */
+package io.regent.it.migration;

@@ -1,0 +1,69 @@
+package io.regent.it.mixed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.cli.node.ActiveController;
+import io.regent.it.fixtures.AckedLoad;
+import io.regent.it.fixtures.MixedCluster;
+import io.regent.it.fixtures.MixedLauncher;
+import io.regent.it.fixtures.OperatorSteps;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Two Apache Kafka brokers with a Regent broker as the controller. */
+@Tag("thorough")
+class RegentControllerIT {
+
+    private static final int REGENT = 1;
+    private static final int KAFKA = 2;
+    private static final int OTHER_KAFKA = 3;
+
+    @AutoClose
+    private static MixedCluster cluster;
+
+    @BeforeAll
+    static void startCluster() throws Exception {
+        cluster = MixedCluster.startWithController(
+                REGENT, 3, new MixedLauncher().kafka("kafka-3.9", KAFKA, OTHER_KAFKA), Map.of());
+    }
+
+    @Test
+    void kafkaBrokersFollowRegentsControllerThroughAClustersLife() throws Exception {
+        try (OperatorSteps operator = new OperatorSteps(cluster)) {
+            operator.createTopic();
+            try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), OperatorSteps.TOPIC)) {
+                load.awaitMore(200);
+                operator.expandTopic();
+                operator.changeConfigAndAwaitItsEffect();
+                operator.shutDownAndRestart(KAFKA, load);
+                operator.electPreferredLeaders();
+                operator.killAndRestart(OTHER_KAFKA, load);
+                assertThat(load.failures()).isZero();
+                operator.electPreferredLeaders();
+                operator.movePartitionAlong(KAFKA, REGENT, KAFKA, OTHER_KAFKA);
+                operator.deleteTopic("moved");
+                load.awaitMore(200);
+
+                assertThat(cluster.errorsOf(KAFKA)).as("errors of Kafka").isEmpty();
+                assertThat(cluster.errorsOf(OTHER_KAFKA)).as("errors of Kafka").isEmpty();
+
+                ActiveController first = cluster.nodes().controller();
+                assertThat(first.brokerId()).isEqualTo(REGENT);
+                cluster.nodes().kill(REGENT);
+                ActiveController second = cluster.nodes().awaitControllerAfter(first.epoch());
+                assertThat(second.brokerId()).isIn(KAFKA, OTHER_KAFKA);
+                load.awaitMore(200);
+                operator.restart(REGENT);
+                cluster.electController(REGENT);
+                operator.electPreferredLeaders();
+                load.awaitMore(200);
+                load.stopAndVerify();
+                operator.deleteTopic(OperatorSteps.TOPIC);
+            }
+        }
+        assertThat(cluster.errorsOf(REGENT)).as("errors of Regent").isEmpty();
+    }
+}

@@ -1,0 +1,2 @@
+/** Moves of replicas between brokers: reassignments, plans and healing. */
+package io.regent.it.placement;

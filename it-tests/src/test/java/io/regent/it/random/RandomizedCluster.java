@@ -1,0 +1,125 @@
+package io.regent.it.random;
+
+import io.regent.cli.cluster.NodeName;
+import io.regent.cli.node.BrokerProbe;
+import io.regent.cli.node.Signal;
+import io.regent.cli.node.ZooKeeperView;
+import io.regent.it.fixtures.BrokerProxies;
+import io.regent.it.fixtures.Certificates;
+import io.regent.it.fixtures.Diagnostics;
+import io.regent.it.fixtures.ItCluster;
+import io.regent.it.fixtures.MixedLauncher;
+import io.regent.it.fixtures.Settings;
+import io.regent.lab.node.SlowDisks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The processes, proxies and disks of {@link RandomizedIT}. Brokers reach each other through proxies; clients connect
+ * directly.
+ */
+final class RandomizedCluster implements Cluster, AutoCloseable {
+    private final Setup setup;
+    private final Path directory;
+    private final SlowDisks disks;
+    private final ItCluster cluster;
+    private final BrokerProxies proxies = new BrokerProxies();
+
+    /** @param directory takes the certificates and the agent of the slow disks */
+    RandomizedCluster(Setup setup, Path directory) throws IOException {
+        this.setup = setup;
+        this.directory = directory;
+        this.disks = new SlowDisks(directory);
+        MixedLauncher launcher = new MixedLauncher().jvmOptions(List.of(disks.jvmOption()));
+        Setup.BROKERS.stream().filter(setup::runsKafka).forEach(broker -> launcher.kafka("kafka-3.9", broker));
+        this.cluster = ItCluster.prepare(Setup.BROKERS.size(), Map.of(), launcher);
+    }
+
+    void start() throws IOException {
+        Certificates certificates = new Certificates(directory);
+        Map<String, String> settings = Settings.merged(setup.brokerSettings(), certificates.identity("broker"));
+        cluster.local()
+                .writeProperties(
+                        Setup.LOG_DIRS,
+                        broker -> Settings.merged(settings, Map.of("broker.rack", Setup.rackOf(broker))));
+        proxies.addTo(cluster);
+        for (int broker : Setup.BROKERS) {
+            cluster.configure(
+                    broker,
+                    "listener.security.protocol.map=PLAINTEXT:%s,BROKERS:%s"
+                            .formatted(setup.clientProtocol(), setup.brokerProtocol()));
+        }
+        cluster.connectWith(Settings.merged(certificates.trust(), Map.of("security.protocol", setup.clientProtocol())));
+        cluster.startZooKeeper();
+        cluster.startSupervised(Setup.BROKERS.toArray(Integer[]::new));
+    }
+
+    @Override
+    public Map<String, Object> clientSettings(Map<String, String> own) {
+        return Map.copyOf(Settings.merged(cluster.clientSettings(), own));
+    }
+
+    @Override
+    public BrokerProbe connect(int broker) throws IOException {
+        return cluster.probe(NodeName.broker(broker));
+    }
+
+    @Override
+    public ZooKeeperView zooKeeper() {
+        return cluster.zooKeeper();
+    }
+
+    @Override
+    public List<Path> logDirs(int broker) {
+        return cluster.local().files().logDirs(NodeName.broker(broker));
+    }
+
+    @Override
+    public SlowDisks disks() {
+        return disks;
+    }
+
+    @Override
+    public boolean isDead(int broker) {
+        return cluster.isDead(broker);
+    }
+
+    @Override
+    public void signal(int broker, Signal signal) {
+        cluster.signal(broker, signal);
+    }
+
+    @Override
+    public void startBroker(int broker) {
+        cluster.startBroker(broker);
+    }
+
+    @Override
+    public void slowLink(int broker, int bytesPerSecond, int delayMs) {
+        proxies.of(broker).slowDown(bytesPerSecond, delayMs);
+    }
+
+    @Override
+    public void stallLink(int broker) {
+        proxies.of(broker).stall();
+    }
+
+    @Override
+    public void restoreLink(int broker) {
+        proxies.of(broker).restoreSpeed();
+        proxies.of(broker).resume();
+    }
+
+    Diagnostics diagnostics() {
+        return new Diagnostics(cluster.local());
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (proxies) {
+            cluster.close();
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.regent.it.random;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Real brokers under settings, clients and faults that are drawn from a seed. {@code bin/randomized} runs it for
+ * longer, and with other seeds. The package {@link io.regent.it.random} describes the model.
+ */
+@Tag("thorough")
+class RandomizedIT {
+    private static final long SEED = Long.getLong("randomized.seed", Setup.SEED_OF_CI);
+    private static final Duration LENGTH = Duration.ofMinutes(Long.getLong("randomized.minutes", 2));
+
+    @Test
+    void aCommittedOffsetKeepsItsRecordAndEveryValidSendSucceeds(@TempDir Path directory) throws Exception {
+        Setup setup = Setup.draw(SEED);
+        Journal journal = new Journal();
+        System.out.println(setup.describe());
+        // The clients would log each of their thousands of retries.
+        Logger clients = (Logger) LoggerFactory.getLogger("org.apache.kafka");
+        Level level = clients.getLevel();
+        clients.setLevel(Level.ERROR);
+        try (RandomizedCluster cluster = new RandomizedCluster(setup, directory)) {
+            try {
+                cluster.start();
+                try (Run run = new Run(setup, cluster, journal)) {
+                    run.execute(LENGTH);
+                }
+            } catch (Exception | AssertionError e) {
+                String diagnostics = cluster.diagnostics().saveTo(Path.of("target", "randomized", Long.toString(SEED)));
+                throw new AssertionError(
+                        "%s%nRepeat with: bin/randomized %d %d%n%s%n%s%nHistory:%n%s"
+                                .formatted(
+                                        e.getMessage(),
+                                        LENGTH.toMinutes(),
+                                        SEED,
+                                        diagnostics,
+                                        setup.describe(),
+                                        journal.history()),
+                        e);
+            }
+        } finally {
+            clients.setLevel(level);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Clusters with TLS, logins and ACLs. */
+package io.regent.it.security;

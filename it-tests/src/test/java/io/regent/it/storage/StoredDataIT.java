@@ -1,0 +1,148 @@
+package io.regent.it.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.BrokerServer;
+import io.regent.it.fixtures.PeerProcess;
+import io.regent.testing.TestPorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.apache.curator.test.TestingServer;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Brokers can use the data that the released commits stored. The README beside each set of data describes how it was
+ * written.
+ */
+class StoredDataIT {
+
+    @TempDir
+    private Path directory;
+
+    private void unpack(String commit) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(open(commit, "cluster.zip"))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+            }
+        }
+    }
+
+    private static InputStream open(String commit, String name) {
+        return StoredDataIT.class.getResourceAsStream("/stored-by-" + commit + "/" + name);
+    }
+
+    @Test
+    void aBrokerOpensALogDirectoryAndTheZnodesOfItsCluster() throws Exception {
+        unpack("1b3762d");
+        try (TestingServer zooKeeper = new TestingServer(TestPorts.next(), true)) {
+            createZnodes(zooKeeper.getConnectString());
+            BrokerServer broker = BrokerServer.start(BrokerConfig.fromMap(Map.of(
+                    "broker.id", "1",
+                    "listeners", "PLAINTEXT://127.0.0.1:0",
+                    "log.dirs", directory.resolve("broker-1/data").toString(),
+                    "zookeeper.connect", zooKeeper.getConnectString(),
+                    "offsets.topic.replication.factor", "1")));
+            try {
+                new StoredData(broker.listeners().get(0).replace("PLAINTEXT://", "")).verify();
+            } finally {
+                broker.shutdown();
+            }
+        }
+    }
+
+    private static void createZnodes(String connect) throws Exception {
+        ZooKeeper zooKeeper = new ZooKeeper(connect, 30_000, event -> {});
+        try (InputStream znodes = open("1b3762d", "znodes.txt")) {
+            for (String line : new String(znodes.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
+                if (!line.isEmpty()) {
+                    String[] znode = line.split(" ", 2);
+                    zooKeeper.create(znode[0], data(znode), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+                }
+            }
+        } finally {
+            zooKeeper.close();
+        }
+    }
+
+    private static byte[] data(String[] znode) {
+        if (znode.length == 1) {
+            return null;
+        }
+        return (znode[1].equals("EMPTY") ? "" : znode[1]).getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Tag("thorough")
+    @Test
+    void regentClusterKeepsTheBrokersPortsAndOverridesOfItsDirectory() throws Exception {
+        unpack("1b3762d");
+        String dir = "--dir=" + directory;
+        assertThat(PeerProcess.regent("cluster", "down", dir)).contains("is down");
+        int port = TestPorts.next();
+        try {
+            assertThat(PeerProcess.regent(
+                            "cluster", "up", dir, "--port=" + port, "--zookeeper-port=" + TestPorts.next()))
+                    .contains("Starting ZooKeeper, broker 1 in", "override: offsets.topic.num.partitions=2")
+                    .contains("listeners changes from PLAINTEXT://127.0.0.1:9092 to PLAINTEXT://127.0.0.1:" + port);
+            PeerProcess.regent("cluster", "down", dir);
+            assertThatThrownBy(() -> PeerProcess.regent("cluster", "up", dir, "--override=log.cleaner.backoff.ms=soon"))
+                    .hasMessageContaining("Invalid value soon");
+
+            assertThat(PeerProcess.regent("cluster", "up", dir))
+                    .contains("override: log.cleaner.backoff.ms=100")
+                    .doesNotContain("change:");
+            new StoredData("127.0.0.1:" + port).verify();
+        } finally {
+            PeerProcess.regent("cluster", "down", dir, "--purge");
+        }
+        assertThat(directory).doesNotExist();
+    }
+
+    @Tag("thorough")
+    @Test
+    void anOpenTransactionOfTheSecondReleaseCanBeCommitted() throws Exception {
+        unpack("cd6429b");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            nodes.start(1, Map.of());
+            new StoredTransactions(nodes).verify();
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void thePlanMarksLoginsAndTransactionsOfTheThirdReleaseHoldAndItsClaimsAreDeleted() throws Exception {
+        unpack("0f2d4b70");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            StoredOperations operations = new StoredOperations(nodes);
+            assertThat(nodes.claims()).contains("claimed@0");
+            operations.start(1);
+            new StoredTransactions(nodes).verify();
+            new StoredLogins(nodes).verify();
+            operations.verify();
+            operations.verifyPlanFile();
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void theClaimsOfTheFourthReleaseAreDeletedAndTheIsrAloneDecides() throws Exception {
+        unpack("45b56388");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            new StoredClaims(nodes).verify();
+        }
+    }
+}

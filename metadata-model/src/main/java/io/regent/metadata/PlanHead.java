@@ -9,15 +9,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What commands say about the plan, besides its moves. Immutable.
+ * A plan's identity and settings, without its moves. Immutable.
  *
  * @param id unique, and valid as the name of a znode
  * @param createdMs wall-clock time
  * @param moveCount how many moves the plan has
  * @param emptied the brokers that should have no replica afterwards
- * @param bytesPerSecond the most that each broker sends, and receives, for the plan; empty for no limit
- * @param movesPerBroker the most copies that each broker sends, and receives, at a time
- * @param accepted the protections that an operator has overridden
+ * @param bytesPerSecond the limit on each broker's traffic for the plan, in each direction; empty for no limit
+ * @param movesPerBroker the limit on each broker's concurrent copies, in each direction
+ * @param accepted the risks that an operator has accepted by overriding protections
  * @param continues the operator's plan whose remaining moves this healing plan has taken over
  */
 public record PlanHead(
@@ -32,7 +32,7 @@ public record PlanHead(
         Set<Risk> accepted,
         Optional<String> continues) {
 
-    /** Enough to use the rate while some moves begin or end; more would only delay each of them. */
+    /** Five moves use the full rate even while some of them start or finish. More would only slow each one down. */
     public static final int DEFAULT_MOVES_PER_BROKER = 5;
 
     /** Less than half of a gigabit link. */
@@ -63,7 +63,7 @@ public record PlanHead(
             this.consequence = consequence;
         }
 
-        /** A clause for messages. */
+        /** Describes the risk in a clause that a message can include. */
         public String consequence() {
             return consequence;
         }
@@ -74,7 +74,7 @@ public record PlanHead(
         emptied = Collections.unmodifiableSortedSet(new TreeSet<>(emptied));
     }
 
-    /** A plan with all protections, which continues no other. */
+    /** Creates a plan with no accepted risks and no predecessor. */
     public PlanHead(
             String id,
             Origin origin,
@@ -102,7 +102,7 @@ public record PlanHead(
                 id, origin, createdMs, moveCount, emptied, command, bytesPerSecond, movesPerBroker, next, continues);
     }
 
-    /** Risks that were accepted for the moves are not accepted for reverting them, so a cancellation clears them. */
+    /** Cancelling clears the accepted risks: the operator accepted them for the moves, not for reverting the moves. */
     public PlanHead withCommand(Command next) {
         return new PlanHead(
                 id,

@@ -25,14 +25,14 @@ public final class Replicas {
 
     private static final Interner<Replicas> INTERNER = Interners.newWeakInterner();
 
-    /** A cache of recent lists, by hash: for most lists the interner would take longer than everything else. */
+    /** Caches recent lists by hash, because the interner's lookup is usually the slowest part of creating a list. */
     private static final AtomicReferenceArray<Replicas> RECENT = new AtomicReferenceArray<>(1024);
 
     /** The empty list. */
     public static final Replicas NONE = of();
 
     private final int[] ids;
-    /** The assignment to these replicas, created at first use. Several threads may create it; the results are equal. */
+    /** Caches the result of {@link #alone()}. A race is harmless, because all threads compute equal values. */
     private volatile Assignment alone;
 
     private Replicas(int[] ids) {
@@ -49,7 +49,7 @@ public final class Replicas {
         return recent;
     }
 
-    /** The assignment to these replicas, without a reassignment. */
+    /** Returns an {@link Assignment} of these replicas, with no adding or removing replicas. */
     Assignment alone() {
         Assignment made = alone;
         if (made == null) {

@@ -23,12 +23,12 @@ final class ClusterHolder {
         this.shared = shared;
     }
 
-    /** Its cluster ends when the last user leaves. */
+    /** Creates a holder whose cluster stops when the last test or class that uses it has finished. */
     static ClusterHolder own(Supplier<ClusterPlan> plan) {
         return new ClusterHolder(plan, false);
     }
 
-    /** The one holder of all equal plans. Its cluster ends with the JUnit run. */
+    /** Tests with equal settings share one cluster, which stops at the end of the JUnit run. */
     static ClusterHolder shared(ClusterPlan plan) {
         return SHARED.computeIfAbsent(plan, key -> new ClusterHolder(() -> key, true));
     }
@@ -45,7 +45,7 @@ final class ClusterHolder {
 
     /** @param user JUnit's id of a class or a test */
     synchronized void enter(String user) {
-        // While there are other users, a broker may be down on purpose.
+        // Restore only a cluster that is not in use: a running test may have stopped a broker on purpose.
         boolean mayRestore = shared && users.isEmpty() && current.isPresent();
         users.add(user);
         RegentCluster cluster = cluster();

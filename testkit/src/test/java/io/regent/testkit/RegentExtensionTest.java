@@ -44,7 +44,7 @@ class RegentExtensionTest {
         @Nested
         class AndInside {
             @Test
-            void nestedTestsShareIt(RegentCluster cluster) {
+            void nestedTestsShareTheOuterCluster(RegentCluster cluster) {
                 assertThat(SEEN).containsExactly(cluster);
             }
         }
@@ -92,7 +92,7 @@ class RegentExtensionTest {
 
     @Test
     @ExtendWith(RegentExtension.class)
-    void aTestAloneCanHaveACluster(RegentCluster cluster) {
+    void theExtensionOnATestMethodProvidesThreeBrokers(RegentCluster cluster) {
         assertThat(cluster.bootstrapServers().split(",", -1)).hasSize(3);
     }
 }

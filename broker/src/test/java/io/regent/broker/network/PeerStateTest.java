@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 
 class PeerStateTest {
     @Test
-    void aBrokerThatClosesWithdrawsItsRequestsAtOnce() {
+    void aDisconnectedBrokersRequestIsAbandonedAtOnce() {
         assertThat(PeerState.hasGivenUp(true, 0)).isTrue();
     }
 
     @Test
-    void aClientThatClosesHasGivenUpOnlyOldRequests() {
+    void aDisconnectedClientsRequestIsAbandonedOnlyWhenItIsASecondOld() {
         assertThat(PeerState.hasGivenUp(false, TimeUnit.MILLISECONDS.toNanos(500)))
                 .isFalse();
         assertThat(PeerState.hasGivenUp(false, TimeUnit.SECONDS.toNanos(1))).isTrue();

@@ -101,7 +101,7 @@ class LeaveForKRaftIT {
     }
 
     @Test
-    void forgottenNodesDoNotDisturbTheMigrationAndReturnWithAllRecordsAfterTheWayBack() throws Exception {
+    void leftoverRegentNodesExitUnderKRaftAndRejoinWithAllRecordsAfterARollback() throws Exception {
         int kafka = 1;
         int forgotten = 2;
         cluster.startBroker(forgotten);

@@ -48,7 +48,7 @@ class KafkaPairIT {
     }
 
     @Test
-    void joiningTakesNoLeaderFromBrokersThatHaveRegisteredAgainSinceTheirElection() throws Exception {
+    void reregisteredBrokersStayLeadersWhenRegentJoins() throws Exception {
         cluster.restore();
         String topic = "older";
         try (Admin admin = cluster.admin()) {
@@ -79,7 +79,7 @@ class KafkaPairIT {
 
     /** The pause stands for a host that dies with its connections open, so only the follower's death is noticed. */
     @Test
-    void aFollowerThatIsKilledAfterItsLeaderHasDiedUnnoticedLeadsWhenItReturns() throws Exception {
+    void aFollowerKilledBeforeItsLeadersDeathIsDetectedLeadsAfterItsRestart() throws Exception {
         // The sessions have to end in the order of the deaths, whenever each broker sent its last ping.
         cluster.configure(2, "zookeeper.session.timeout.ms=14000");
         cluster.restore();

@@ -178,7 +178,7 @@ class GroupRoutesTest {
     }
 
     @Test
-    void groupsThatAclsHideAreNotShownAsNone() throws Exception {
+    void groupsAreUnknownWhenAclsHideThem() throws Exception {
         brokers.mayDescribeCluster = false;
         brokers.mayDescribeGroup = group -> false;
 
@@ -202,7 +202,7 @@ class GroupRoutesTest {
     }
 
     @Test
-    void offsetsThatAclsHideAreNotShownAsNoLag() throws Exception {
+    void lagIsUnknownWhenAclsHideTheOffsets() throws Exception {
         brokers.mayDescribeTopic = topic -> false;
 
         JsonNode groups = served.json("/cluster/groups");
@@ -220,7 +220,7 @@ class GroupRoutesTest {
     }
 
     @Test
-    void aStandbyThatMayNotSeeTheOffsetsTopicDoesNotClaimThatThereAreNoGroups() throws Exception {
+    void groupsAreUnknownOnAStandbyThatMayNotDescribeTheOffsetsTopic() throws Exception {
         brokers.getsAnnouncements = false;
         brokers.mayDescribeTopic = topic -> false;
 

@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
 public final class TopicConfigFeed implements EntityConfigCache.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(TopicConfigFeed.class);
     /**
-     * How long creating a log may block on a slow ZooKeeper. Afterwards the log rejects writes, which a producer
-     * without retries loses. The controller's next request may be a failover, so the wait ends as soon as the session
-     * gives up its server.
+     * How long creating a log may block on a slow ZooKeeper. After this time the log is created, but rejects writes
+     * until its configuration arrives, so a producer without retries loses records. The wait ends early if the session
+     * disconnects, because it delays the controller's next request, which may be a failover.
      */
     private static final long READ_WAIT_MS = 2_000;
 
@@ -66,12 +66,12 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
     private final BooleanSupplier connected;
     private volatile Optional<Read> lastRead = Optional.empty();
 
-    /** The last read that took too long. No log waits for ZooKeeper until it is complete. */
+    /** The last read that timed out. While it is pending, new logs do not wait for ZooKeeper. */
     private volatile CompletableFuture<?> overdue = CompletableFuture.completedFuture(null);
 
     /**
-     * @param direct completes its futures without {@code executor}. The thread that opens a log holds a lock for which
-     *     that executor may be waiting
+     * @param direct must complete its futures without {@code executor}, which may be waiting for a lock held by the
+     *     thread that opens a log
      * @param executor applies changes one after the other, and completes the futures of {@code reader}
      * @param connected whether the session has a connection to ZooKeeper
      */
@@ -161,7 +161,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
         overridesAfter(read).ifPresent(overrides -> logs.updateConfig(read.topic, properties(overrides)));
     }
 
-    /** The overrides that a complete read has found, or newer ones from the cache. */
+    /** Returns the overrides from a completed read, unless the cache has newer ones. */
     private Optional<Map<String, String>> overridesAfter(Read read) {
         return read.config.join().map(config -> {
             cache.add(Map.of(read.topic, config));
@@ -170,7 +170,8 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
     }
 
     /**
-     * The last known overrides, without those that delete records: they may be from a deleted topic of the same name.
+     * Returns the last known overrides with retention and compaction turned off, because the overrides may belong to a
+     * deleted topic of the same name.
      */
     private Properties untilKnown(String topic) {
         cache.readLater(topic);

@@ -34,7 +34,8 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 /**
  * The ACLs in force on this broker, which Kafka's {@link StandardAuthorizer} evaluates.
  *
- * <p>One thread changes the table, at a cost in proportion to the change; any thread reads it without a lock.
+ * <p>Only one thread may change the table. Any thread may read it without a lock. The cost of a change depends on its
+ * own size, not on the table's.
  */
 final class AclTable {
     private static final String SUPER_USERS = StandardAuthorizer.SUPER_USERS_CONFIG;
@@ -48,7 +49,7 @@ final class AclTable {
     private final boolean allowsEveryone;
     private final Map<ResourcePattern, Set<AccessControlEntry>> byResource = new ConcurrentHashMap<>();
 
-    /** The ACLs of each principal, with the ids by which {@link #decisions} knows them. */
+    /** The ACLs of each principal, with their ids in {@link #decisions}. */
     private final Map<String, Map<AclBinding, Uuid>> byPrincipal = new ConcurrentHashMap<>();
 
     private long lastId;
@@ -72,7 +73,7 @@ final class AclTable {
         decisions.configure(config);
     }
 
-    /** Until this call, a decision for anybody but a super user throws. */
+    /** Marks the initial load as complete. Until then, {@link #authorize} throws for everyone but super users. */
     void loaded() {
         decisions.completeInitialLoad();
     }
@@ -95,13 +96,14 @@ final class AclTable {
             Sets.difference(before, after).forEach(entry -> removed.add(new AclBinding(resource, entry)));
             byResource.compute(resource, (same, old) -> after.isEmpty() ? null : Set.copyOf(after));
         });
-        // Readers see each step. In this order no step allows what is denied both before and after the change.
+        // Readers see the intermediate states. Denials are added first and removed last, so an operation that is
+        // denied both before and after the change is never allowed in between.
         added.stream().filter(acl -> !allows(acl)).forEach(this::add);
         added.stream().filter(AclTable::allows).forEach(this::add);
         removed.stream().filter(AclTable::allows).forEach(this::remove);
         removed.stream().filter(acl -> !allows(acl)).forEach(this::remove);
-        // addAcl and removeAcl write a plain field. This call publishes it by a volatile write, without loadSnapshot's
-        // copy of all ACLs.
+        // addAcl and removeAcl write a plain field. This call does a volatile write, which shows the change to other
+        // threads. loadSnapshot would do so too, but it copies all ACLs.
         decisions.setAclMutator(null);
     }
 
@@ -160,8 +162,8 @@ final class AclTable {
     }
 
     /**
-     * Whether the operation is allowed on some resource of the type. StandardAuthorizer would scan all ACLs, and
-     * differs from AclAuthorizer where everyone is allowed by default.
+     * Whether the operation is allowed on some resource of the type. This does not use StandardAuthorizer, which scans
+     * all ACLs and disagrees with AclAuthorizer when allow.everyone.if.no.acl.found is true.
      */
     boolean allowsOnAny(AuthorizableRequestContext context, AclOperation operation, ResourceType type) {
         KafkaPrincipal principal = new KafkaPrincipal(

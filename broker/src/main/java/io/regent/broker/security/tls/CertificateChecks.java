@@ -16,7 +16,7 @@ import javax.net.ssl.X509TrustManager;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 
-/** Finds what is wrong with the key stores and trust stores of a broker's listeners. Reads the files; any thread. */
+/** Reads the key stores and trust stores of a broker's listeners, and reports their problems. Thread-safe. */
 public final class CertificateChecks {
     /** How long before a certificate's expiry the warnings begin. This leaves time for a manual renewal. */
     public static final Duration WARNING_PERIOD = Duration.ofDays(30);
@@ -35,7 +35,7 @@ public final class CertificateChecks {
         this.now = now;
     }
 
-    /** The findings of all listeners with TLS. */
+    /** Checks every listener that uses TLS. */
     public static List<Finding> of(BrokerConfig config, Instant now) {
         return ListenerStores.of(config).stream()
                 .flatMap(listener -> of(listener, now).stream())
@@ -48,8 +48,8 @@ public final class CertificateChecks {
         try (TlsContext context = TlsContext.server(listener.values(), null, false)) {
             return checks.ofLoaded(context.engines());
         } catch (RuntimeException e) {
-            // The stores are loaded alone only to explain a failure: they may need the listener's provider or key
-            // manager.
+            // Load each store separately to find the cause. Doing that first would reject valid stores that need the
+            // listener's provider or key manager.
             List<String> failures = checks.loadFailures();
             return checks.findings(
                     true,
@@ -118,7 +118,7 @@ public final class CertificateChecks {
         }
     }
 
-    /** The findings that depend on the time: certificates that are not valid now, or expire soon. */
+    /** Reports the certificates that are not valid now or expire soon. */
     List<Finding> ofDates(SslEngineFactory engines) {
         return findings(
                 false,
@@ -126,7 +126,10 @@ public final class CertificateChecks {
                         .toList());
     }
 
-    /** Trust stores often keep authorities that have expired, which matters only if no valid authority is left. */
+    /**
+     * Describes the certificates that are not valid now. Trust stores often keep expired authorities, so a trust store
+     * is reported only if it has no valid one.
+     */
     private List<String> invalid(SslEngineFactory engines) {
         List<String> found = new ArrayList<>();
         for (Store store : Store.values()) {

@@ -148,7 +148,7 @@ class LocalGroupCoordinatorTest {
 
     /** StopReplica may name the epoch in which this broker leads. */
     @Test
-    void aResignationOfTheSameEpochCounts() throws Exception {
+    void aResignationOfTheSameEpochTakesEffect() throws Exception {
         lead(5);
         awaitLoaded();
 
@@ -222,7 +222,7 @@ class LocalGroupCoordinatorTest {
 
     /** A hanging follower delays commits only: members must still be able to send heartbeats, join and read offsets. */
     @Test
-    void nothingButACommitWaitsForReplication() throws Exception {
+    void onlyCommitsWaitForReplication() throws Exception {
         lead(1);
         JoinGroupResponseData joined = member();
         commit(joined, 42);
@@ -245,7 +245,7 @@ class LocalGroupCoordinatorTest {
 
     /** The ISR may stay too small for long: meanwhile the group continues from the previous offset. */
     @Test
-    void aCommitThatNobodyWaitsForAnyMoreCountsOnceItIsReplicated() throws Exception {
+    void anAbandonedCommitTakesEffectOnceItIsReplicated() throws Exception {
         coordinator.close();
         coordinator = newCoordinator(1, 500);
         lead(1);
@@ -324,7 +324,7 @@ class LocalGroupCoordinatorTest {
     }
 
     @Test
-    void aCommitForATopicThatWasMadeAnewOutlivesTheRemovalOfTheOldOffsets() throws Exception {
+    void aCommitForARecreatedTopicSurvivesTheRemovalOfTheOldOffsets() throws Exception {
         lead(1);
         JoinGroupResponseData joined = member();
         commit(joined, 42);
@@ -358,7 +358,7 @@ class LocalGroupCoordinatorTest {
     }
 
     @Test
-    void onlyTheCoordinatorJudgesASessionTimeout() {
+    void onlyTheCoordinatorValidatesASessionTimeout() {
         JoinGroupRequestData hasty =
                 new JoinGroupRequestData().setGroupId(GROUP).setSessionTimeoutMs(1);
         Supplier<Errors> join = () -> Errors.forCode(coordinator
@@ -423,7 +423,7 @@ class LocalGroupCoordinatorTest {
     }
 
     @Test
-    void oneUnreadableRecordCostsNoOtherGroupItsOffsets() throws Exception {
+    void otherGroupsKeepTheirOffsetsWhenOneRecordIsUnreadable() throws Exception {
         lead(1);
         commit(member(), 42);
         partitions.append(
@@ -487,7 +487,7 @@ class LocalGroupCoordinatorTest {
     }
 
     @Test
-    void offsetsInATransactionCountOnceItIsCommitted() throws Exception {
+    void transactionalOffsetsBecomeVisibleAtTheCommit() throws Exception {
         lead(1);
         commit(member(), 42);
 
@@ -518,9 +518,9 @@ class LocalGroupCoordinatorTest {
         assertThat(committedOffset()).isEqualTo(43);
     }
 
-    /** KAFKA-17507: whoever ends the transaction may tell its client that the offsets count. */
+    /** KAFKA-17507: whoever ends the transaction may tell its client that the offsets are visible. */
     @Test
-    void theEndOfATransactionIsAnsweredWhenItsOffsetsCount() throws Exception {
+    void aTransactionCommitIsAcknowledgedOnlyOnceItsOffsetsAreVisible() throws Exception {
         lead(1);
         awaitLoaded();
         commitInTransaction(GROUP, 7, 43);

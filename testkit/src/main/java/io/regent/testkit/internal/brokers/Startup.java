@@ -3,31 +3,28 @@ package io.regent.testkit.internal.brokers;
 import java.util.List;
 import java.util.Map;
 
-/**
- * What libraries find in the JVM while brokers start: system properties and a class loader. Otherwise these belong to
- * the test.
- */
+/** Sets system properties and the context class loader while brokers start, and restores the test's own afterwards. */
 final class Startup {
     private static final Map<String, String> PROPERTIES = Map.of(
-            // It gains milliseconds at a failover, and keeps the processors busy for seconds after the start.
+            // The warm-up saves milliseconds at a failover, but costs seconds of processor time after the start.
             "regent.no.warm.up",
             "true",
-            // Nothing here has to survive a power cut.
+            // A test's data does not have to survive a power cut.
             "zookeeper.forceSync",
             "no",
-            // Without a limit, ZooKeeper warns. No test comes near this one.
+            // ZooKeeper logs a warning if connections are unlimited. No test comes near this limit.
             "zookeeper.maxCnxns",
             "100000",
-            // It loads hundreds of classes.
+            // Netty's support for Flight Recorder loads hundreds of classes.
             "io.netty.jfr.enabled",
             "false",
-            // The JVM would print warnings.
+            // Loading Netty's native library makes the JVM print warnings.
             "io.netty.transport.noNative",
             "true");
 
     private Startup() {}
 
-    /** Sets what the test has not set itself, for as long as the start takes. One start runs at a time. */
+    /** Runs one start at a time. Properties that the test has set itself keep their values. */
     static synchronized void during(Runnable start) {
         List<String> unset = PROPERTIES.keySet().stream()
                 .filter(key -> System.getProperty(key) == null)
@@ -35,7 +32,7 @@ final class Startup {
         unset.forEach(key -> System.setProperty(key, PROPERTIES.get(key)));
         Thread thread = Thread.currentThread();
         ClassLoader ofTest = thread.getContextClassLoader();
-        // Threads inherit it. Kafka looks there for classes that a configuration names.
+        // The brokers' threads inherit this loader, and Kafka uses it to load the classes that a configuration names.
         thread.setContextClassLoader(Startup.class.getClassLoader());
         try {
             start.run();

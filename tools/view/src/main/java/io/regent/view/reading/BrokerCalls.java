@@ -41,16 +41,16 @@ final class BrokerCalls {
     /** The additional wait for each partition that a question concerns, because large responses take longer. */
     private static final long PATIENCE_PER_PARTITION_NS = 25_000;
 
-    /** The wait also allows for this multiple of the time that the broker last took for the same question. */
+    /** The wait is at least this multiple of the broker's last response time for the same question. */
     private static final int PATIENCE_PER_DURATION = 3;
 
     /**
-     * @param subject what is asked for, in words that follow "its"
+     * @param subject completes the message "Broker 1 did not report its ..."
      * @param partitions how many partitions the question concerns on all brokers together, as far as that is known
      */
     record Question<T>(String subject, int partitions, Call<T> call) {}
 
-    /** One broker, for the time of a call. */
+    /** A connection to one broker, which may be used only during a call. */
     record Peer(Node node, BrokerAccess.Client client) implements CoordinatorClient.Connection {
         @Override
         public ByteBuffer send(RawRequest request) throws IOException {
@@ -64,7 +64,7 @@ final class BrokerCalls {
         }
     }
 
-    /** The requests to one broker that answer a question. */
+    /** Sends a question's requests to one broker, and returns the answer. */
     @FunctionalInterface
     interface Call<T> {
         /** @throws ApiException if the broker refuses */
@@ -97,7 +97,7 @@ final class BrokerCalls {
     }
 
     /**
-     * Asks brokers at their addresses in a snapshot.
+     * Looks up the brokers' addresses in the snapshot, and asks each broker.
      *
      * @param problems gets a sentence for each broker that is missing in the result
      * @return the answers by broker id

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *   WRITING     when this node may not raise the counter: the multis are sent again without it
  *   IN_DOUBT    when a reply is lost; the replies to all calls made so far are ignored from then on
  * IN_DOUBT to
- *   WRITING     when the counter is read again: the multis that it has counted are confirmed, and the others are sent again
+ *   WRITING     when the counter is read again: counted multis are confirmed, and the others are sent again
  * Any state to
  *   FAILED      when ZooKeeper refuses a commit, the outcome of one cannot be found out, or the term ends
  * </pre>

@@ -20,14 +20,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The connections of a local cluster, each over a {@link Link} of its own, so that one node can be cut off from the
+ * Routes each connection of a local cluster over a {@link Link} of its own, so that one node can be cut off from the
  * others.
  *
- * <p>A broker chooses the listener by which it reaches the others with its own inter.broker.listener.name. So each
- * broker gets a listener for each other one: at {@code FROM_2} only broker 2 connects. Brokers of Apache Kafka do the
- * same.
+ * <p>In both Regent and Apache Kafka, a broker connects to the listener that its own inter.broker.listener.name names.
+ * So each broker gets one listener per peer: only broker 2 connects to {@code FROM_2}.
  *
- * <p>One thread.
+ * <p>Not thread-safe.
  */
 final class ProxyNetwork implements Network {
     private static final String HOST = "127.0.0.1:";
@@ -47,7 +46,7 @@ final class ProxyNetwork implements Network {
     /**
      * Opens a link for each pair of nodes.
      *
-     * @param state the brokers' ports are those at which clients connect
+     * @param state the cluster, with the ports to which clients connect
      * @param controllerPorts in KRaft mode the port of each controller, by the node's id; empty with ZooKeeper
      * @param hostedServers the ZooKeeper servers that can be cut off with their hosts
      * @param protocol the security protocol of the brokers' listeners, and the name of the one for clients
@@ -147,11 +146,9 @@ final class ProxyNetwork implements Network {
         return link.port();
     }
 
-    /**
-     * Gives each server its own list of members, in which links stand for the quorum and election ports of the others.
-     */
+    /** Configures each ZooKeeper server to reach the others' quorum and election ports through links. */
     private void connect(List<NodeName> servers) {
-        // A link could not replace the greeting inside TLS.
+        // Links rewrite the greeting on election ports, which TLS would prevent.
         servers.forEach(server -> serverSettings.put(server, new HashMap<>(Map.of("sslQuorum", "false"))));
         for (NodeName to : servers) {
             int quorum = ports.next();

@@ -5,7 +5,7 @@ import com.google.common.collect.Maps;
 import io.regent.broker.config.GroupKeyChecks;
 import io.regent.broker.config.ListenerKey;
 import io.regent.broker.config.PropertiesFile;
-import io.regent.broker.group.GroupKeys;
+import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.log.directory.LogDirList;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.regent.broker;
 
 import com.google.common.net.HostAndPort;
-import io.regent.controller.ControllerSettings;
+import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.metadata.PlanHead;
 import io.regent.zk.client.ZkSecurity;
 import java.net.InetSocketAddress;

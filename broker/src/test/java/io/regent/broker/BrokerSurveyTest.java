@@ -1,20 +1,20 @@
 package io.regent.broker;
 
-import static io.regent.controller.fitness.Right.DESCRIBE_CLUSTER;
-import static io.regent.controller.fitness.Right.DESCRIBE_TOPICS;
-import static io.regent.controller.fitness.Right.READ_TOPICS;
+import static io.regent.controller.election.fitness.Right.DESCRIBE_CLUSTER;
+import static io.regent.controller.election.fitness.Right.DESCRIBE_TOPICS;
+import static io.regent.controller.election.fitness.Right.READ_TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.FakeAuthorizer.Right;
-import io.regent.controller.fitness.BrokerSurvey;
-import io.regent.controller.fitness.BrokerSurvey.Permission;
-import io.regent.controller.fitness.Fitness;
-import io.regent.controller.transport.BrokerConnection;
-import io.regent.controller.transport.BrokerTransport;
-import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.LinkSettings;
-import io.regent.controller.transport.NettyTransport;
-import io.regent.controller.transport.RightsProbe;
+import io.regent.controller.election.fitness.BrokerSurvey;
+import io.regent.controller.election.fitness.BrokerSurvey.Permission;
+import io.regent.controller.election.fitness.Fitness;
+import io.regent.controller.link.transport.BrokerConnection;
+import io.regent.controller.link.transport.BrokerTransport;
+import io.regent.controller.link.transport.Connector;
+import io.regent.controller.link.transport.LinkSettings;
+import io.regent.controller.link.transport.NettyTransport;
+import io.regent.controller.link.transport.RightsProbe;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.KnownBrokers;

@@ -24,6 +24,10 @@ class LayersTest {
                         "io.regent.broker.log.cleaner",
                         "io.regent.broker.log.manager",
                         "io.regent.broker.standby",
+                        "io.regent.broker.group.convert",
+                        "io.regent.broker.group.settings",
+                        "io.regent.broker.group.metrics",
+                        "io.regent.broker.group.outline",
                         "io.regent.broker.group",
                         "io.regent.broker.txn",
                         "io.regent.broker.config",
@@ -81,6 +85,7 @@ class LayersTest {
                     "org.apache.curator..",
                     "io.regent.zk.client",
                     "io.regent.controller.zk..",
+                    "io.regent.controller.election.znode",
                     "io.regent.controller.link",
                     "io.regent.controller.detect");
 
@@ -97,7 +102,7 @@ class LayersTest {
     @ArchTest
     static final ArchRule ONLY_THE_GROUPS_KNOW_KAFKA_4 = noClasses()
             .that()
-            .resideOutsideOfPackage("io.regent.broker.group")
+            .resideOutsideOfPackage("io.regent.broker.group..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.regent.kafka4..");

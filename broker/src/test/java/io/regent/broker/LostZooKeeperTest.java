@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.regent.controller.zk.registry.ClusterSession;
+import io.regent.broker.cluster.ClusterSession;
 import io.regent.testing.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;

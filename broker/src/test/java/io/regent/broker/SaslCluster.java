@@ -23,8 +23,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /** Brokers with an authorizer and one SASL listener. The super user admin logs in with PLAIN, all others with SCRAM. */
-final class SaslCluster implements AutoCloseable {
-    static final String TOKEN_SECRET = "the-secret-of-all-tokens";
+public final class SaslCluster implements AutoCloseable {
+    public static final String TOKEN_SECRET = "the-secret-of-all-tokens";
 
     private static final String ADMIN_LOGIN = PlainLoginModule.class.getName()
             + " required username=\"admin\" password=\"admin-secret\" user_admin=\"admin-secret\";";
@@ -32,11 +32,11 @@ final class SaslCluster implements AutoCloseable {
     private final TestCluster cluster;
     private final List<AutoCloseable> clients = new ArrayList<>();
 
-    SaslCluster(Path dir) throws Exception {
+    public SaslCluster(Path dir) throws Exception {
         cluster = new TestCluster(dir);
     }
 
-    BrokerServer start(int id, Map<String, String> overrides) {
+    public BrokerServer start(int id, Map<String, String> overrides) {
         Map<String, String> config = new HashMap<>(Map.of(
                 "listeners", "SASL_PLAINTEXT://127.0.0.1:0",
                 "security.inter.broker.protocol", "SASL_PLAINTEXT",
@@ -53,24 +53,24 @@ final class SaslCluster implements AutoCloseable {
         return cluster.start(id, config);
     }
 
-    CuratorFramework zooKeeper(String path) throws Exception {
+    public CuratorFramework zooKeeper(String path) throws Exception {
         return keep(Curators.connect(cluster.zooKeeperConnect() + path, 30_000, 30_000, ZkSecurity.NONE));
     }
 
-    String zooKeeperConnect() {
+    public String zooKeeperConnect() {
         return cluster.zooKeeperConnect();
     }
 
-    Admin admin(BrokerServer node) {
+    public Admin admin(BrokerServer node) {
         return keep(Admin.create(login(node, "PLAIN", ADMIN_LOGIN)));
     }
 
-    static String password(String user) {
+    public static String password(String user) {
         return "secret-of-" + user.hashCode();
     }
 
     /** Gives the user a password, and waits until the node accepts it. */
-    Admin newUser(BrokerServer node, String user) throws Exception {
+    public Admin newUser(BrokerServer node, String user) throws Exception {
         admin(node)
                 .alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
                         user,
@@ -82,11 +82,11 @@ final class SaslCluster implements AutoCloseable {
         return keep(Admin.create(asUser(node, user)));
     }
 
-    static Map<String, Object> asUser(BrokerServer node, String user) {
+    public static Map<String, Object> asUser(BrokerServer node, String user) {
         return scram(node, user, password(user), false);
     }
 
-    static Map<String, Object> withToken(BrokerServer node, DelegationToken token) {
+    public static Map<String, Object> withToken(BrokerServer node, DelegationToken token) {
         return scram(node, token.tokenInfo().tokenId(), token.hmacAsBase64String(), true);
     }
 
@@ -110,7 +110,7 @@ final class SaslCluster implements AutoCloseable {
                 jaas);
     }
 
-    static boolean canLogIn(Map<String, Object> login) throws Exception {
+    public static boolean canLogIn(Map<String, Object> login) throws Exception {
         try (Admin client = Admin.create(login)) {
             client.describeCluster().clusterId().get();
             return true;
@@ -122,11 +122,11 @@ final class SaslCluster implements AutoCloseable {
         }
     }
 
-    static ConditionFactory soon() {
+    public static ConditionFactory soon() {
         return Awaitility.await().pollDelay(Duration.ZERO).pollInSameThread().atMost(Duration.ofSeconds(90));
     }
 
-    <T extends AutoCloseable> T keep(T client) {
+    public <T extends AutoCloseable> T keep(T client) {
         clients.add(client);
         return client;
     }

@@ -58,7 +58,7 @@ public final class TestCluster implements AutoCloseable {
         return start(id, Map.of());
     }
 
-    BrokerServer start(int id, Map<String, String> overrides) {
+    public BrokerServer start(int id, Map<String, String> overrides) {
         Map<String, String> properties = new HashMap<>(Map.of(
                 "broker.id", Integer.toString(id),
                 "listeners", "PLAINTEXT://127.0.0.1:0",
@@ -88,11 +88,11 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Where clients reach a node, as {@code host:port}. */
-    static String address(BrokerServer node) {
+    public static String address(BrokerServer node) {
         return node.listeners().get(0).replace("PLAINTEXT://", "");
     }
 
-    static Admin admin(BrokerServer node) {
+    public static Admin admin(BrokerServer node) {
         return Admin.create(Map.of("bootstrap.servers", address(node)));
     }
 

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param features the finalized-feature ranges it supports, by name (KIP-584)
  * @param timestampMs when it registered, by its own clock
  * @param version the version of the registration's format, 1 to 5
- * @param mark what a Regent broker adds in a znode of its own; empty for Apache Kafka's brokers
+ * @param tag what a Regent broker adds in a znode of its own; empty for Apache Kafka's brokers
  */
 public record BrokerRegistration(
         int id,
@@ -28,7 +28,7 @@ public record BrokerRegistration(
         Map<String, FeatureRange> features,
         long timestampMs,
         int version,
-        Optional<RegistrationMark> mark) {
+        Optional<RegistrationTag> tag) {
 
     /** The versions of a feature that a broker supports, both ends included. */
     public record FeatureRange(int min, int max) {}
@@ -38,7 +38,7 @@ public record BrokerRegistration(
         features = Map.copyOf(features);
     }
 
-    /** A registration without a mark. */
+    /** A registration without a tag. */
     public BrokerRegistration(
             int id,
             long epoch,
@@ -53,18 +53,18 @@ public record BrokerRegistration(
 
     /** Whether the broker stops accepting writes by itself when it is suspected. */
     public boolean fencesItself() {
-        return mark.isPresent();
+        return tag.isPresent();
     }
 
     /** Whether the broker is Regent's, and did not start from a clean shutdown. Its logs may then lack records. */
-    public boolean hasCrashMark() {
-        return mark.isPresent() && mark.get().previousEpoch() == RegistrationMark.UNCLEAN;
+    public boolean hasCrashTag() {
+        return tag.isPresent() && tag.get().previousEpoch() == RegistrationTag.UNCLEAN;
     }
 
-    /** The same registration with this mark. */
-    public BrokerRegistration withMark(RegistrationMark newMark) {
+    /** The same registration with this tag. */
+    public BrokerRegistration withTag(RegistrationTag newTag) {
         return new BrokerRegistration(
-                id, epoch, endpoints, rack, jmxPort, features, timestampMs, version, Optional.of(newMark));
+                id, epoch, endpoints, rack, jmxPort, features, timestampMs, version, Optional.of(newTag));
     }
 
     /** The endpoint of the listener of this name, if the broker has one. */
@@ -74,7 +74,7 @@ public record BrokerRegistration(
 
     /** The same registration with these endpoints. */
     public BrokerRegistration withEndpoints(List<Endpoint> newEndpoints) {
-        return new BrokerRegistration(id, epoch, newEndpoints, rack, jmxPort, features, timestampMs, version, mark);
+        return new BrokerRegistration(id, epoch, newEndpoints, rack, jmxPort, features, timestampMs, version, tag);
     }
 
     /**
@@ -96,11 +96,11 @@ public record BrokerRegistration(
         Optional<String> shown = sizes.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
                 .map(largest -> rack.orElse(largest.getKey()));
-        return new BrokerRegistration(id, epoch, endpoints, shown, jmxPort, features, timestampMs, version, mark);
+        return new BrokerRegistration(id, epoch, endpoints, shown, jmxPort, features, timestampMs, version, tag);
     }
 
     /** The same registration with this broker epoch. */
     public BrokerRegistration withEpoch(long newEpoch) {
-        return new BrokerRegistration(id, newEpoch, endpoints, rack, jmxPort, features, timestampMs, version, mark);
+        return new BrokerRegistration(id, newEpoch, endpoints, rack, jmxPort, features, timestampMs, version, tag);
     }
 }

@@ -200,8 +200,8 @@ public final class ClusterImage {
     }
 
     /** Whether the broker is Regent's, and its registration says that it did not start from a clean shutdown. */
-    public boolean hasCrashMark(int brokerId) {
-        return registration(brokerId).filter(BrokerRegistration::hasCrashMark).isPresent();
+    public boolean hasCrashTag(int brokerId) {
+        return registration(brokerId).filter(BrokerRegistration::hasCrashTag).isPresent();
     }
 
     /** Whether this broker is live and its replica of the partition is not in a failed log directory. */

@@ -20,26 +20,38 @@ import org.apache.kafka.common.utils.ExponentialBackoff;
 @AnalyzeClasses(packages = "io.regent.controller", importOptions = MainClasses.class)
 class LayersTest {
 
-    private static final String PORT = "io.regent.controller.port";
-    private static final String LOOP = "io.regent.controller.loop";
+    private static final String LOOP = "io.regent.controller.loop..";
+    private static final String ELECTION = "io.regent.controller.election";
+    private static final String VERDICT = "io.regent.controller.detect.verdict";
 
     @ArchTest
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
         new PackageOrder(
-                        "io.regent.controller.event",
-                        "io.regent.controller.decision",
-                        "io.regent.controller",
-                        "io.regent.controller.plan",
-                        "io.regent.controller.healing",
-                        "io.regent.controller.fitness",
-                        "io.regent.controller.port",
+                        "io.regent.controller.core.event",
+                        "io.regent.controller.core.decision",
+                        "io.regent.controller.core.leadership",
+                        "io.regent.controller.core.topic",
+                        "io.regent.controller.core.reassignment",
+                        "io.regent.controller.core.plan",
+                        "io.regent.controller.core.cluster",
+                        "io.regent.controller.core",
+                        "io.regent.controller.core.planner",
+                        "io.regent.controller.core.healing",
+                        "io.regent.controller.election.fitness",
+                        "io.regent.controller.loop.port",
+                        "io.regent.controller.loop.state",
+                        "io.regent.controller.loop.status",
+                        "io.regent.controller.detect.verdict",
+                        "io.regent.controller.election",
                         "io.regent.controller.loop",
-                        "io.regent.controller.transport",
+                        "io.regent.controller.link.transport",
                         "io.regent.controller.detect",
                         "io.regent.controller.link",
                         "io.regent.controller.zk.cache",
+                        "io.regent.controller.zk.shared",
                         "io.regent.controller.zk.registry",
                         "io.regent.controller.zk.healing",
+                        "io.regent.controller.election.znode",
                         "io.regent.controller.zk.store")
                 .check(classes);
     }
@@ -47,11 +59,11 @@ class LayersTest {
     @ArchTest
     static final ArchRule ZOOKEEPER_KNOWS_NEITHER_THE_LINKS_NOR_THE_DETECTOR = noClasses()
             .that()
-            .resideInAPackage("io.regent.controller.zk..")
+            .resideInAnyPackage("io.regent.controller.zk..", "io.regent.controller.election.znode")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                    "io.regent.controller.transport", "io.regent.controller.link", "io.regent.controller.detect");
+                    "io.regent.controller.link.transport", "io.regent.controller.link", "io.regent.controller.detect");
 
     @ArchTest
     static final ArchRule THE_LINKS_DO_NOT_KNOW_THE_DETECTOR = noClasses()
@@ -64,7 +76,7 @@ class LayersTest {
     @ArchTest
     static final ArchRule THE_LOOP_KNOWS_NEITHER_ZOOKEEPER_NOR_THE_NETWORK = noClasses()
             .that()
-            .resideInAnyPackage(PORT, LOOP)
+            .resideInAnyPackage(LOOP, ELECTION, VERDICT)
             .should()
             .dependOnClassesThat(resideInAnyPackage(
                             "org.apache.zookeeper..",
@@ -77,7 +89,7 @@ class LayersTest {
     @ArchTest
     static final ArchRule ONLY_CONTROLLER_NODE_HAS_THREADS_IN_THE_LOOP = noClasses()
             .that()
-            .resideInAnyPackage(PORT, LOOP)
+            .resideInAnyPackage(LOOP, ELECTION, VERDICT)
             .and()
             .haveNameNotMatching(".*ControllerNode.*")
             .should()

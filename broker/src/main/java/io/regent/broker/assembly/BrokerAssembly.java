@@ -13,6 +13,7 @@ import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.cluster.BrokerMetrics;
 import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.cluster.InitialState;
+import io.regent.broker.cluster.LogDirFailureNotifier;
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.broker.cluster.ZooKeeperReachability;
 import io.regent.broker.cluster.controller.ControlledShutdownRequester;
@@ -48,9 +49,9 @@ import io.regent.broker.coordination.MetadataGroupContext;
 import io.regent.broker.coordination.ReplicaOffsetsTopic;
 import io.regent.broker.coordination.TransactionService;
 import io.regent.broker.group.GroupContext;
-import io.regent.broker.group.GroupSettings;
 import io.regent.broker.group.LocalGroupCoordinator;
-import io.regent.broker.lifecycle.Faults;
+import io.regent.broker.group.settings.GroupSettings;
+import io.regent.broker.lifecycle.ProcessFaults;
 import io.regent.broker.lifecycle.RunningNode;
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.lifecycle.StoppableClock;
@@ -81,11 +82,10 @@ import io.regent.broker.standby.StandbyMetrics;
 import io.regent.broker.txn.ProducerIds;
 import io.regent.common.EssentialThreads;
 import io.regent.common.MonotonicTime;
-import io.regent.controller.zk.registry.EntityConfigs;
-import io.regent.controller.zk.registry.LogDirFailureNotifier;
+import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -266,7 +266,7 @@ public final class BrokerAssembly {
                 new LogbackLoggers(),
                 policies);
         parts.push("fetch sessions", apis);
-        Faults faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
+        ProcessFaults faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
         orderShutdown(self, server, controller, faults);
         registerAndServe(self, storage, server, listeners, controller, apis.router(health));
         watchDisks(self, storage, server, controller);
@@ -655,7 +655,8 @@ public final class BrokerAssembly {
      * Two parts that started early must stop early too. The controller resigns first, so that another node takes over
      * at once. Then the listeners close, before the parts that requests need.
      */
-    private void orderShutdown(Member self, RequestServer server, LocalControllerNode controller, Faults faults) {
+    private void orderShutdown(
+            Member self, RequestServer server, LocalControllerNode controller, ProcessFaults faults) {
         parts.moveToTop(server);
         parts.push("wait for peers", () -> {
             if (!faults.isCutOff()) {
@@ -673,8 +674,8 @@ public final class BrokerAssembly {
             LocalControllerNode controller,
             ApiRouter router) {
         // Register before serving: the controller's requests are checked against the broker epoch.
-        RegistrationMark mark = new RegistrationMark(storage.logs().previousBrokerEpoch());
-        self.registrar().register(self.registration().withMark(mark));
+        RegistrationTag tag = new RegistrationTag(storage.logs().previousBrokerEpoch());
+        self.registrar().register(self.registration().withTag(tag));
         // The listeners may have changed while the logs were recovered.
         listeners.advertise();
         // The registration must be removed before the listeners close, or peers declare this broker dead.

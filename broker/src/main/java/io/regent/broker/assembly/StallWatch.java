@@ -4,7 +4,7 @@ import io.regent.broker.RegentConfigs;
 import io.regent.broker.log.manager.DiskStalls;
 import io.regent.broker.network.Availability;
 import io.regent.common.EssentialThreads;
-import io.regent.controller.port.Standing;
+import io.regent.controller.loop.port.Standing;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -5,7 +5,7 @@ import io.regent.broker.protocol.RawRequest;
 import io.regent.common.ExceptionText;
 import io.regent.common.MonotonicTime;
 import io.regent.common.net.Route;
-import io.regent.controller.transport.Handshake;
+import io.regent.controller.link.transport.Handshake;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -56,7 +56,7 @@ public final class BlockingSender implements AutoCloseable {
         private final Node node;
 
         /** The connection to the broker, or null while disconnected. */
-        private BrokerConnection connection;
+        private BlockingConnection connection;
 
         private long usedMs;
 
@@ -89,7 +89,7 @@ public final class BlockingSender implements AutoCloseable {
         }
 
         void disconnect() {
-            BrokerConnection former = connection;
+            BlockingConnection former = connection;
             connection = null;
             if (former != null) {
                 former.close();
@@ -144,7 +144,7 @@ public final class BlockingSender implements AutoCloseable {
         long startMs = time.milliseconds();
         waiter.begin(node, interruption, startMs);
         Peer peer = peer(node);
-        BrokerConnection connection = connect(peer, startMs);
+        BlockingConnection connection = connect(peer, startMs);
         AbstractRequest built = connection.build(request);
         RequestHeader header = connection.nextHeader(built);
         try {
@@ -165,7 +165,7 @@ public final class BlockingSender implements AutoCloseable {
         long startMs = time.milliseconds();
         waiter.begin(node, Interruption.NONE, startMs);
         Peer peer = peer(node);
-        BrokerConnection connection = connect(peer, startMs);
+        BlockingConnection connection = connect(peer, startMs);
         try {
             return connection.exchange(request);
         } catch (IOException | RuntimeException e) {
@@ -185,7 +185,7 @@ public final class BlockingSender implements AutoCloseable {
         return peer;
     }
 
-    private BrokerConnection connect(Peer peer, long nowMs) throws IOException {
+    private BlockingConnection connect(Peer peer, long nowMs) throws IOException {
         if (nowMs < peer.retryMs) {
             throw new IOException(peer.lastFailure);
         }
@@ -217,7 +217,7 @@ public final class BlockingSender implements AutoCloseable {
         peer.route = Optional.of(route);
         try {
             peer.connection =
-                    new BrokerConnection(name, SocketLink.connect(route, sockets, security.setupTimeouts(), waiter));
+                    new BlockingConnection(name, SocketLink.connect(route, sockets, security.setupTimeouts(), waiter));
             peer.connection.handshake(peer.node, security);
         } catch (IOException | KafkaException e) {
             if (!(e instanceof AbandonedException)) {

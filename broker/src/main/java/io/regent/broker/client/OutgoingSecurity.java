@@ -5,7 +5,7 @@ import io.regent.broker.security.sasl.ListenerValues;
 import io.regent.broker.security.sasl.SaslClients;
 import io.regent.broker.security.tls.TlsContext;
 import io.regent.common.net.SetupTimeouts;
-import io.regent.controller.transport.ConnectionSecurity;
+import io.regent.controller.link.transport.ConnectionSecurity;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;

@@ -1,7 +1,7 @@
 package io.regent.broker.client;
 
 import io.regent.broker.security.sasl.ClientExchange;
-import io.regent.controller.transport.ConnectionSecurity;
+import io.regent.controller.link.transport.ConnectionSecurity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;

@@ -2,7 +2,7 @@ package io.regent.broker.client;
 
 import io.regent.common.EssentialThreads;
 import io.regent.common.WakeUp;
-import io.regent.controller.transport.Handshake;
+import io.regent.controller.link.transport.Handshake;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,11 +2,10 @@ package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.StartupException;
-import io.regent.controller.zk.registry.ClusterAcls;
-import io.regent.controller.zk.registry.ClusterSearch;
-import io.regent.controller.zk.registry.ClusterSession;
-import io.regent.controller.zk.registry.ClusterZnodes;
-import io.regent.controller.zk.registry.OwnZnodes;
+import io.regent.controller.zk.shared.ClusterAcls;
+import io.regent.controller.zk.shared.ClusterSearch;
+import io.regent.controller.zk.shared.ClusterZnodes;
+import io.regent.controller.zk.shared.OwnZnodes;
 import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.ZkSettings;

@@ -1,9 +1,7 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.controller.zk.registry.ClusterZnodes;
-import io.regent.controller.zk.registry.VersionedConfig;
-import io.regent.controller.zk.registry.VersionedConfigReader;
+import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.List;
 import java.util.Map;

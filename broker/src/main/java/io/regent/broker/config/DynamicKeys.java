@@ -1,6 +1,6 @@
 package io.regent.broker.config;
 
-import io.regent.broker.group.GroupKeys;
+import io.regent.broker.group.settings.GroupKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

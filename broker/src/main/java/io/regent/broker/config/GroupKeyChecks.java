@@ -1,13 +1,13 @@
 package io.regent.broker.config;
 
-import static io.regent.broker.group.GroupKeys.ASSIGNMENT_INTERVAL;
-import static io.regent.broker.group.GroupKeys.CONSUMER;
-import static io.regent.broker.group.GroupKeys.CONSUMER_ASSIGNORS;
-import static io.regent.broker.group.GroupKeys.HEARTBEAT_INTERVAL;
-import static io.regent.broker.group.GroupKeys.SESSION_TIMEOUT;
-import static io.regent.broker.group.GroupKeys.STREAMS;
+import static io.regent.broker.group.settings.GroupKeys.ASSIGNMENT_INTERVAL;
+import static io.regent.broker.group.settings.GroupKeys.CONSUMER;
+import static io.regent.broker.group.settings.GroupKeys.CONSUMER_ASSIGNORS;
+import static io.regent.broker.group.settings.GroupKeys.HEARTBEAT_INTERVAL;
+import static io.regent.broker.group.settings.GroupKeys.SESSION_TIMEOUT;
+import static io.regent.broker.group.settings.GroupKeys.STREAMS;
 
-import io.regent.broker.group.GroupKeys;
+import io.regent.broker.group.settings.GroupKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

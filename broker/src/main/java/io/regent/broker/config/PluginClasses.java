@@ -3,7 +3,7 @@ package io.regent.broker.config;
 import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Sets;
-import io.regent.broker.group.GroupKeys;
+import io.regent.broker.group.settings.GroupKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

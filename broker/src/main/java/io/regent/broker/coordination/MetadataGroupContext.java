@@ -1,7 +1,7 @@
 package io.regent.broker.coordination;
 
 import io.regent.broker.group.GroupContext;
-import io.regent.broker.group.TopicSnapshot;
+import io.regent.broker.group.convert.TopicSnapshot;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;

@@ -32,4 +32,4 @@ public record RunningNode(
         BooleanSupplier isStalled,
         Consumer<BrokerState> state,
         Runnable controlledShutdown,
-        Faults faults) {}
+        ProcessFaults faults) {}

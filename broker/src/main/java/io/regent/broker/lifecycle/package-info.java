@@ -1,6 +1,6 @@
 /**
  * This package stops the parts of a broker in sequence, and defines the hang and the crash that tests can inject.
  *
- * <p>Begin with {@code ShutdownStack} and {@code Faults}.
+ * <p>Begin with {@code ShutdownStack} and {@code ProcessFaults}.
  */
 package io.regent.broker.lifecycle;

@@ -2,7 +2,7 @@ package io.regent.broker.replica;
 
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.IsrPolicy.LeaderView;
-import io.regent.controller.port.UnreliablePeers;
+import io.regent.controller.loop.port.UnreliablePeers;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;

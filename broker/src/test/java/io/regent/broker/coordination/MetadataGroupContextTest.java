@@ -3,7 +3,7 @@ package io.regent.broker.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.group.GroupContext;
-import io.regent.broker.group.TopicSnapshot;
+import io.regent.broker.group.convert.TopicSnapshot;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
 import java.util.ArrayList;

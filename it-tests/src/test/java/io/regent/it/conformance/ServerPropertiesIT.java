@@ -8,7 +8,7 @@ import ch.qos.logback.core.read.ListAppender;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.broker.BrokerConfig;
-import io.regent.broker.group.GroupKeys;
+import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.log.manager.LogManagerSettings;
 import io.regent.it.fixtures.KafkasClasses;
 import java.io.IOException;

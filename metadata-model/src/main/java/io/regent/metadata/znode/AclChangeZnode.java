@@ -56,10 +56,10 @@ public final class AclChangeZnode {
             }
             return new Content(PatternType.LITERAL, text.substring(0, colon), text.substring(colon + 1));
         }
-        return Json.read(path, data, json -> extended(new Fields(path, json)));
+        return Json.read(path, data, json -> extended(new JsonFieldReader(path, json)));
     }
 
-    private static Content extended(Fields fields) throws IOException, BadZnodeException {
+    private static Content extended(JsonFieldReader fields) throws IOException, BadZnodeException {
         String resourceType = null;
         String name = null;
         Optional<PatternType> patternType = Optional.empty();
@@ -80,7 +80,7 @@ public final class AclChangeZnode {
         return new Content(patternType.orElseThrow(() -> fields.missing("patternType")), resourceType, name);
     }
 
-    private static PatternType patternType(Fields fields) throws IOException, BadZnodeException {
+    private static PatternType patternType(JsonFieldReader fields) throws IOException, BadZnodeException {
         String text = fields.text();
         if (text.equals(PatternType.PREFIXED.name())) {
             return PatternType.PREFIXED;

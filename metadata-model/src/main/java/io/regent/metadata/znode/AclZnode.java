@@ -57,10 +57,10 @@ public final class AclZnode {
     }
 
     public static List<Entry> decode(String path, byte[] data) throws BadZnodeException {
-        return Json.read(path, data, json -> entries(path, new Fields(path, json)));
+        return Json.read(path, data, json -> entries(path, new JsonFieldReader(path, json)));
     }
 
-    private static List<Entry> entries(String path, Fields fields) throws IOException, BadZnodeException {
+    private static List<Entry> entries(String path, JsonFieldReader fields) throws IOException, BadZnodeException {
         List<Entry> entries = null;
         while (fields.next()) {
             if (fields.name().equals("acls")) {
@@ -75,7 +75,7 @@ public final class AclZnode {
         return entries;
     }
 
-    private static Entry entry(String path, Fields fields) throws IOException, BadZnodeException {
+    private static Entry entry(String path, JsonFieldReader fields) throws IOException, BadZnodeException {
         String principal = null;
         String permissionType = null;
         String host = null;

@@ -125,7 +125,8 @@ public final class BrokerZnode {
      */
     public static BrokerRegistration decode(int brokerId, byte[] data, long czxid) throws BadZnodeException {
         String path = path(brokerId);
-        return Json.read(path, data, json -> new Draft(path, new Fields(path, json)).registration(brokerId, czxid));
+        return Json.read(
+                path, data, json -> new Draft(path, new JsonFieldReader(path, json)).registration(brokerId, czxid));
     }
 
     /**
@@ -144,7 +145,7 @@ public final class BrokerZnode {
         private Map<String, String> protocols = Map.of();
         private final Map<String, FeatureRange> features = new TreeMap<>();
 
-        Draft(String path, Fields fields) throws IOException, BadZnodeException {
+        Draft(String path, JsonFieldReader fields) throws IOException, BadZnodeException {
             this.path = path;
             while (fields.next()) {
                 // Kafka writes null for a missing host, and reads null as absent everywhere.
@@ -169,11 +170,11 @@ public final class BrokerZnode {
             }
         }
 
-        private void readFeatures(Fields named) throws IOException, BadZnodeException {
+        private void readFeatures(JsonFieldReader named) throws IOException, BadZnodeException {
             while (named.next()) {
                 int min = 0;
                 int max = -1;
-                Fields range = named.object();
+                JsonFieldReader range = named.object();
                 while (range.next()) {
                     switch (range.name()) {
                         case "min_version" -> min = range.integer(0);

@@ -17,10 +17,10 @@ public final class ClusterIdZnode {
     }
 
     public static String decode(byte[] data) throws BadZnodeException {
-        return Json.read(PATH, data, json -> id(new Fields(PATH, json)));
+        return Json.read(PATH, data, json -> id(new JsonFieldReader(PATH, json)));
     }
 
-    private static String id(Fields fields) throws IOException, BadZnodeException {
+    private static String id(JsonFieldReader fields) throws IOException, BadZnodeException {
         String id = "";
         while (fields.next()) {
             if (fields.name().equals("id")) {

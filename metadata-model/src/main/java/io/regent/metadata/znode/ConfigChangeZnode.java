@@ -39,10 +39,12 @@ public final class ConfigChangeZnode {
     /** The entity of a notification, as {@code TYPE/NAME}; version 1 has type and name in separate fields. */
     public static String decode(String path, byte[] data) throws BadZnodeException {
         String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
-        return text.startsWith(OF_GROUP) ? text : Json.read(path, data, json -> entityPath(new Fields(path, json)));
+        return text.startsWith(OF_GROUP)
+                ? text
+                : Json.read(path, data, json -> entityPath(new JsonFieldReader(path, json)));
     }
 
-    private static String entityPath(Fields fields) throws IOException, BadZnodeException {
+    private static String entityPath(JsonFieldReader fields) throws IOException, BadZnodeException {
         String entityPath = "";
         String type = "";
         String name = "";

@@ -65,7 +65,7 @@ public final class ConfigZnode {
     public static byte[] encode(Map<String, String> config) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
-            Fields.write(json, "config", config);
+            JsonFieldReader.write(json, "config", config);
         });
     }
 
@@ -78,7 +78,7 @@ public final class ConfigZnode {
             return new TreeMap<>();
         }
         try {
-            return Json.read(path, data, json -> config(new Fields(path, json)));
+            return Json.read(path, data, json -> config(new JsonFieldReader(path, json)));
         } catch (BadZnodeException e) {
             // The parser's message quotes the data.
             boolean hasSecrets =
@@ -87,7 +87,7 @@ public final class ConfigZnode {
         }
     }
 
-    private static SortedMap<String, String> config(Fields fields) throws IOException, BadZnodeException {
+    private static SortedMap<String, String> config(JsonFieldReader fields) throws IOException, BadZnodeException {
         SortedMap<String, String> config = new TreeMap<>();
         while (fields.next()) {
             if (fields.name().equals("config")) {

@@ -44,10 +44,10 @@ public final class ControllerZnode {
 
     /** Reads version 2, and 1, which has no KRaft epoch. */
     public static Content decode(byte[] data) throws BadZnodeException {
-        return Json.read(PATH, data, json -> content(new Fields(PATH, json)));
+        return Json.read(PATH, data, json -> content(new JsonFieldReader(PATH, json)));
     }
 
-    private static Content content(Fields fields) throws IOException, BadZnodeException {
+    private static Content content(JsonFieldReader fields) throws IOException, BadZnodeException {
         int brokerId = -1;
         long timestampMs = 0;
         int kraftControllerEpoch = NO_KRAFT;

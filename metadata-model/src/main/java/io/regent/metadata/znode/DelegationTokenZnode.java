@@ -55,10 +55,10 @@ public final class DelegationTokenZnode {
 
     public static Content decode(String tokenId, byte[] data) throws BadZnodeException {
         String path = path(tokenId);
-        return Json.read(path, data, json -> token(new Fields(path, json)));
+        return Json.read(path, data, json -> token(new JsonFieldReader(path, json)));
     }
 
-    private static Content token(Fields fields) throws IOException, BadZnodeException {
+    private static Content token(JsonFieldReader fields) throws IOException, BadZnodeException {
         String tokenId = null;
         String owner = null;
         String requester = null;

@@ -30,7 +30,7 @@ public final class FeatureZnode {
             json.writeNumberField("version", features.format());
             json.writeNumberField("status", features.enabled() ? 1 : 0);
             if (!features.disabling().isEmpty()) {
-                Fields.writeTexts(
+                JsonFieldReader.writeTexts(
                         json,
                         DISABLING,
                         features.disabling().stream().map(Feature::key).toList());
@@ -48,10 +48,10 @@ public final class FeatureZnode {
     }
 
     public static FinalizedFeatures decode(byte[] data) throws BadZnodeException {
-        return Json.read(PATH, data, json -> features(new Fields(PATH, json)));
+        return Json.read(PATH, data, json -> features(new JsonFieldReader(PATH, json)));
     }
 
-    private static FinalizedFeatures features(Fields fields) throws IOException, BadZnodeException {
+    private static FinalizedFeatures features(JsonFieldReader fields) throws IOException, BadZnodeException {
         int version = 0;
         int status = -1;
         List<String> disabling = List.of();
@@ -80,12 +80,12 @@ public final class FeatureZnode {
         return features;
     }
 
-    private static void readLevels(Fields features, SortedMap<String, Levels> levels)
+    private static void readLevels(JsonFieldReader features, SortedMap<String, Levels> levels)
             throws IOException, BadZnodeException {
         while (features.next()) {
             int min = 1;
             int max = -1;
-            Fields level = features.object();
+            JsonFieldReader level = features.object();
             while (level.next()) {
                 switch (level.name()) {
                     case "min_version_level" -> min = level.integer(0);

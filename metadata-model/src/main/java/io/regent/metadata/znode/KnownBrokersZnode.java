@@ -41,10 +41,10 @@ public final class KnownBrokersZnode {
     public static KnownBrokers decode(byte[] data) throws BadZnodeException {
         return data == null || data.length == 0
                 ? KnownBrokers.NONE
-                : Json.read(PATH, data, json -> known(new Fields(PATH, json)));
+                : Json.read(PATH, data, json -> known(new JsonFieldReader(PATH, json)));
     }
 
-    private static KnownBrokers known(Fields fields) throws IOException, BadZnodeException {
+    private static KnownBrokers known(JsonFieldReader fields) throws IOException, BadZnodeException {
         int version = LAST_VERSION_WITH_GUESSES;
         int controllerEpoch = KnownBrokers.NONE.controllerEpoch();
         int otherTerms = KnownBrokers.NONE.otherTerms();
@@ -67,7 +67,8 @@ public final class KnownBrokersZnode {
         return new KnownBrokers(controllerEpoch, otherTerms, brokers);
     }
 
-    private static Map.Entry<Integer, KnownBrokers.Entry> broker(Fields fields) throws IOException, BadZnodeException {
+    private static Map.Entry<Integer, KnownBrokers.Entry> broker(JsonFieldReader fields)
+            throws IOException, BadZnodeException {
         int id = -1;
         long epoch = -1;
         int minIsr = KnownBrokers.UNKNOWN_MIN_ISR;

@@ -26,10 +26,10 @@ public final class LogDirEventZnode {
 
     /** The broker that has lost a log directory. */
     public static int decode(String path, byte[] data) throws BadZnodeException {
-        return Json.read(path, data, json -> brokerId(new Fields(path, json)));
+        return Json.read(path, data, json -> brokerId(new JsonFieldReader(path, json)));
     }
 
-    private static int brokerId(Fields fields) throws IOException, BadZnodeException {
+    private static int brokerId(JsonFieldReader fields) throws IOException, BadZnodeException {
         int brokerId = -1;
         while (fields.next()) {
             if (fields.name().equals("broker")) {

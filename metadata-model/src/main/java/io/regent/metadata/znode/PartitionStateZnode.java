@@ -75,7 +75,7 @@ public final class PartitionStateZnode {
             return usual;
         }
         String path = path(partition);
-        return Json.read(path, data, json -> state(new Fields(path, json), znodeVersion));
+        return Json.read(path, data, json -> state(new JsonFieldReader(path, json), znodeVersion));
     }
 
     /**
@@ -112,7 +112,8 @@ public final class PartitionStateZnode {
                 : null;
     }
 
-    private static PartitionState state(Fields fields, int znodeVersion) throws IOException, BadZnodeException {
+    private static PartitionState state(JsonFieldReader fields, int znodeVersion)
+            throws IOException, BadZnodeException {
         int leader = Integer.MIN_VALUE;
         int leaderEpoch = -1;
         int controllerEpoch = -1;
@@ -143,7 +144,7 @@ public final class PartitionStateZnode {
         return new PartitionState(leader, leaderEpoch, isr, recovery, controllerEpoch, znodeVersion);
     }
 
-    private static LeaderRecovery recovery(Fields fields) throws IOException, BadZnodeException {
+    private static LeaderRecovery recovery(JsonFieldReader fields) throws IOException, BadZnodeException {
         int code = fields.integer();
         try {
             return LeaderRecovery.of(code);

@@ -6,9 +6,9 @@ import java.util.Arrays;
 
 /**
  * Reads JSON as controllers write it: without spaces, escapes and large numbers. Anything else is left to
- * {@link Fields}, which also reports errors. It exists for speed: a cluster has hundreds of thousands of such znodes,
- * and a node that has just started reads them with code that is not JIT-compiled yet. Used within one call, by one
- * thread.
+ * {@link JsonFieldReader}, which also reports errors. It exists for speed: a cluster has hundreds of thousands of such
+ * znodes, and a node that has just started reads them with code that is not JIT-compiled yet. Used within one call, by
+ * one thread.
  */
 final class PlainJson {
 

@@ -30,49 +30,49 @@ public final class PlanProgressZnode {
             json.writeStringField(
                     "settled",
                     Base64.getEncoder().encodeToString(progress.settled().toByteArray()));
-            Fields.write(json, "prepared", Replicas.of(progress.prepared()));
-            Fields.write(json, "started", Replicas.of(progress.started()));
+            JsonFieldReader.write(json, "prepared", Replicas.of(progress.prepared()));
+            JsonFieldReader.write(json, "started", Replicas.of(progress.started()));
             write(json, progress.status());
         });
     }
 
     private static void write(JsonGenerator json, PlanStatus status) throws IOException {
-        Fields.write(json, "phase", status.phase());
+        JsonFieldReader.write(json, "phase", status.phase());
         json.writeNumberField("done", status.done());
         json.writeNumberField("skipped", status.skipped());
-        Fields.writeObjects(json, "first_skipped", status.firstSkipped(), skipped -> {
-            Fields.write(json, skipped.partition());
+        JsonFieldReader.writeObjects(json, "first_skipped", status.firstSkipped(), skipped -> {
+            JsonFieldReader.write(json, skipped.partition());
             json.writeStringField("reason", skipped.reason());
         });
         json.writeNumberField("running_count", status.runningCount());
-        Fields.writeObjects(json, "running", status.running(), move -> {
-            Fields.write(json, move.partition());
-            Fields.write(json, "from", move.from());
-            Fields.write(json, "to", move.to());
+        JsonFieldReader.writeObjects(json, "running", status.running(), move -> {
+            JsonFieldReader.write(json, move.partition());
+            JsonFieldReader.write(json, "from", move.from());
+            JsonFieldReader.write(json, "to", move.to());
             if (move.leader() != PartitionState.NO_LEADER) {
                 json.writeNumberField("leader", move.leader());
             }
             json.writeNumberField("bytes_done", move.bytesDone());
             json.writeNumberField("bytes_total", move.bytesTotal());
-            Fields.write(json, "obstacle", move.obstacle());
+            JsonFieldReader.write(json, "obstacle", move.obstacle());
         });
-        Fields.writeObjects(json, "waiting", status.waiting(), waiting -> {
+        JsonFieldReader.writeObjects(json, "waiting", status.waiting(), waiting -> {
             json.writeStringField("reason", waiting.reason());
             json.writeNumberField("moves", waiting.moves());
-            Fields.write(json, waiting.example());
+            JsonFieldReader.write(json, waiting.example());
         });
         PlanStatus.Transfer transfer = status.transfer();
         json.writeNumberField("bytes_settled", transfer.bytesSettled());
         json.writeNumberField("bytes_done", transfer.bytesDone());
         json.writeNumberField("bytes_total", transfer.bytesTotal());
         json.writeNumberField("bytes_per_second", transfer.bytesPerSecond());
-        Fields.write(json, "seconds_left", transfer.secondsLeft());
-        Fields.writeTexts(json, "notes", status.notes());
+        JsonFieldReader.write(json, "seconds_left", transfer.secondsLeft());
+        JsonFieldReader.writeTexts(json, "notes", status.notes());
         if (status.isStuck()) {
             json.writeBooleanField("stuck", true);
         }
         if (!status.awaited().isEmpty()) {
-            Fields.write(json, "awaited", Replicas.of(status.awaited()));
+            JsonFieldReader.write(json, "awaited", Replicas.of(status.awaited()));
         }
     }
 

@@ -46,17 +46,17 @@ public final class PlanZnodes {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
             json.writeStringField("id", head.id());
-            Fields.write(json, "origin", head.origin());
+            JsonFieldReader.write(json, "origin", head.origin());
             json.writeNumberField("created", head.createdMs());
             json.writeNumberField("moves", head.moveCount());
-            Fields.write(json, "emptied", Replicas.of(head.emptied()));
-            Fields.write(json, "command", head.command());
-            Fields.write(json, "bytes_per_second", head.bytesPerSecond());
+            JsonFieldReader.write(json, "emptied", Replicas.of(head.emptied()));
+            JsonFieldReader.write(json, "command", head.command());
+            JsonFieldReader.write(json, "bytes_per_second", head.bytesPerSecond());
             json.writeNumberField("moves_per_broker", head.movesPerBroker());
             for (PlanHead.Risk risk : head.accepted()) {
                 json.writeBooleanField(fieldOf(risk), true);
             }
-            Fields.write(json, "continues", head.continues());
+            JsonFieldReader.write(json, "continues", head.continues());
         });
     }
 
@@ -97,13 +97,13 @@ public final class PlanZnodes {
     public static byte[] encodeChunk(List<Move> moves) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
-            Fields.writeObjects(json, "moves", moves, move -> {
-                Fields.write(json, move.partition());
+            JsonFieldReader.writeObjects(json, "moves", moves, move -> {
+                JsonFieldReader.write(json, move.partition());
                 if (move.topicId().isPresent()) {
                     json.writeStringField("topic_id", move.topicId().toString());
                 }
-                Fields.write(json, "from", move.from());
-                Fields.write(json, "to", move.to());
+                JsonFieldReader.write(json, "from", move.from());
+                JsonFieldReader.write(json, "to", move.to());
                 json.writeNumberField("bytes", move.bytes());
             });
         });

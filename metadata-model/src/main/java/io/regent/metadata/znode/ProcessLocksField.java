@@ -1,13 +1,13 @@
 package io.regent.metadata.znode;
 
 import io.regent.metadata.BrokerRegistration;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * The field {@code locks}: names of things that only one process can hold at a time, and that the process which wrote
- * the znode holds until it ends. A broker writes it into its {@link RegistrationMarkZnode}, and a controller-only node
+ * the znode holds until it ends. A broker writes it into its {@link RegistrationTagZnode}, and a controller-only node
  * into its registration.
  */
 public final class ProcessLocksField {
@@ -16,11 +16,11 @@ public final class ProcessLocksField {
 
     private ProcessLocksField() {}
 
-    /** A {@link RegistrationMarkZnode} with this field. */
-    public static byte[] encode(RegistrationMark mark, Set<String> locks) {
+    /** A {@link RegistrationTagZnode} with this field. */
+    public static byte[] encode(RegistrationTag tag, Set<String> locks) {
         return Json.object(json -> {
-            RegistrationMarkZnode.writeFields(json, mark);
-            Fields.writeTexts(json, NAME, new TreeSet<>(locks));
+            RegistrationTagZnode.writeFields(json, tag);
+            JsonFieldReader.writeTexts(json, NAME, new TreeSet<>(locks));
         });
     }
 
@@ -28,7 +28,7 @@ public final class ProcessLocksField {
     public static byte[] encode(BrokerRegistration node, Set<String> locks) {
         return Json.object(json -> {
             BrokerZnode.writeFields(json, node);
-            Fields.writeTexts(json, NAME, new TreeSet<>(locks));
+            JsonFieldReader.writeTexts(json, NAME, new TreeSet<>(locks));
         });
     }
 
@@ -38,7 +38,7 @@ public final class ProcessLocksField {
             return Set.of();
         }
         return Json.read(path, data, json -> {
-            Fields fields = new Fields(path, json);
+            JsonFieldReader fields = new JsonFieldReader(path, json);
             Set<String> locks = Set.of();
             while (fields.next()) {
                 if (fields.name().equals(NAME)) {

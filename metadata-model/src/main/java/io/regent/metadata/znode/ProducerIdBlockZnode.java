@@ -29,10 +29,10 @@ public final class ProducerIdBlockZnode {
         if (data == null || data.length == 0) {
             return ProducerIdBlock.NONE;
         }
-        return Json.read(PATH, data, json -> block(new Fields(PATH, json)));
+        return Json.read(PATH, data, json -> block(new JsonFieldReader(PATH, json)));
     }
 
-    private static ProducerIdBlock block(Fields fields) throws IOException, BadZnodeException {
+    private static ProducerIdBlock block(JsonFieldReader fields) throws IOException, BadZnodeException {
         int brokerId = -1;
         long first = -1;
         long last = -1;

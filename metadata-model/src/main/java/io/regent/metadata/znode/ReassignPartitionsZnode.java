@@ -27,7 +27,7 @@ public final class ReassignPartitionsZnode {
                 json.writeStartObject();
                 json.writeStringField("topic", target.getKey().topic());
                 json.writeNumberField("partition", target.getKey().partition());
-                Fields.write(json, "replicas", target.getValue());
+                JsonFieldReader.write(json, "replicas", target.getValue());
                 json.writeEndObject();
             }
             json.writeEndArray();
@@ -39,10 +39,11 @@ public final class ReassignPartitionsZnode {
      * the others. If a partition occurs twice, the last entry counts, as in Kafka.
      */
     public static SortedMap<PartitionId, Replicas> decode(byte[] data) throws BadZnodeException {
-        return Json.read(PATH, data, json -> targets(new Fields(PATH, json)));
+        return Json.read(PATH, data, json -> targets(new JsonFieldReader(PATH, json)));
     }
 
-    private static SortedMap<PartitionId, Replicas> targets(Fields fields) throws IOException, BadZnodeException {
+    private static SortedMap<PartitionId, Replicas> targets(JsonFieldReader fields)
+            throws IOException, BadZnodeException {
         List<Move> moves = null;
         while (fields.next()) {
             if (fields.name().equals("partitions")) {
@@ -61,7 +62,7 @@ public final class ReassignPartitionsZnode {
         return targets;
     }
 
-    private static Move move(Fields fields) throws IOException, BadZnodeException {
+    private static Move move(JsonFieldReader fields) throws IOException, BadZnodeException {
         String topic = null;
         int partition = -1;
         Replicas replicas = null;

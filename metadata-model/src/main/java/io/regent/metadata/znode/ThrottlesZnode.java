@@ -19,12 +19,12 @@ public final class ThrottlesZnode {
     public static byte[] encode(SortedMap<String, SortedMap<String, Throttle>> owned) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
-            Fields.writeObjects(json, "configs", owned.entrySet(), config -> {
+            JsonFieldReader.writeObjects(json, "configs", owned.entrySet(), config -> {
                 json.writeStringField("path", config.getKey());
-                Fields.writeObjects(json, "keys", config.getValue().entrySet(), key -> {
+                JsonFieldReader.writeObjects(json, "keys", config.getValue().entrySet(), key -> {
                     json.writeStringField("key", key.getKey());
                     json.writeStringField("value", key.getValue().value());
-                    Fields.write(json, "replaced", key.getValue().replaced());
+                    JsonFieldReader.write(json, "replaced", key.getValue().replaced());
                 });
             });
         });

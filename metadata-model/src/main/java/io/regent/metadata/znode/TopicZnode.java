@@ -76,7 +76,7 @@ public final class TopicZnode {
         for (int partition = 0; partition < assignments.length; partition++) {
             Replicas replicas = which.apply(assignments[partition].stored());
             if (!replicas.isEmpty()) {
-                Fields.write(json, Integer.toString(partition), replicas);
+                JsonFieldReader.write(json, Integer.toString(partition), replicas);
             }
         }
         json.writeEndObject();
@@ -88,7 +88,7 @@ public final class TopicZnode {
             return usual;
         }
         String path = path(topic);
-        return Json.read(path, data, json -> content(path, new Fields(path, json)));
+        return Json.read(path, data, json -> content(path, new JsonFieldReader(path, json)));
     }
 
     /**
@@ -160,7 +160,7 @@ public final class TopicZnode {
         return all;
     }
 
-    private static Content content(String path, Fields fields) throws IOException, BadZnodeException {
+    private static Content content(String path, JsonFieldReader fields) throws IOException, BadZnodeException {
         TopicId id = TopicId.NONE;
         SortedMap<Integer, Replicas> replicas = null;
         Map<Integer, Replicas> adding = Map.of();
@@ -207,7 +207,7 @@ public final class TopicZnode {
         return Assignment.of(replicas, adding, removing);
     }
 
-    private static TopicId topicId(Fields fields) throws IOException, BadZnodeException {
+    private static TopicId topicId(JsonFieldReader fields) throws IOException, BadZnodeException {
         String text = fields.text();
         try {
             return TopicId.parse(text);
@@ -216,16 +216,17 @@ public final class TopicZnode {
         }
     }
 
-    private static SortedMap<Integer, Replicas> byPartition(Fields fields) throws IOException, BadZnodeException {
+    private static SortedMap<Integer, Replicas> byPartition(JsonFieldReader fields)
+            throws IOException, BadZnodeException {
         SortedMap<Integer, Replicas> byPartition = new TreeMap<>();
-        Fields partitions = fields.object();
+        JsonFieldReader partitions = fields.object();
         while (partitions.next()) {
             byPartition.put(partitionNumber(partitions), partitions.replicas());
         }
         return byPartition;
     }
 
-    private static int partitionNumber(Fields partitions) throws BadZnodeException {
+    private static int partitionNumber(JsonFieldReader partitions) throws BadZnodeException {
         try {
             int number = Integer.parseInt(partitions.name());
             if (number >= 0 && number < MAX_PARTITIONS) {

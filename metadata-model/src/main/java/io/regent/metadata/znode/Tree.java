@@ -18,7 +18,7 @@ import java.util.function.Function;
 
 /**
  * A parsed JSON object whose fields are read by name, each with a check of its type and an error that names it. For
- * znodes that are read rarely; {@link Fields} is faster. Immutable.
+ * znodes that are read rarely; {@link JsonFieldReader} is faster. Immutable.
  */
 final class Tree {
     private final String path;
@@ -40,7 +40,7 @@ final class Tree {
     }
 
     private static Tree parseObject(String path, JsonParser json) throws IOException, BadZnodeException {
-        Fields fields = new Fields(path, json);
+        JsonFieldReader fields = new JsonFieldReader(path, json);
         Map<String, Object> values = new HashMap<>();
         while (fields.next()) {
             values.put(fields.name(), parseValue(path, json));

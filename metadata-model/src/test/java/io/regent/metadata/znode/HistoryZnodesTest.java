@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.metadata.KnownBrokers;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,10 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullAndEmptySource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The znodes of known brokers and registration marks. Single quotes in the JSON stand for double quotes. */
+/** The znodes of known brokers and registration tags. Single quotes in the JSON stand for double quotes. */
 class HistoryZnodesTest {
 
-    private static final String MARK = "/regent/registrations/1-0000000004";
+    private static final String TAG = "/regent/registrations/1-0000000004";
 
     private static byte[] json(String text) {
         return text == null ? null : text.replace('\'', '"').getBytes(UTF_8);
@@ -60,14 +60,14 @@ class HistoryZnodesTest {
     }
 
     @Test
-    void locksAreOneMoreFieldOfAMark() throws BadZnodeException {
+    void locksAreOneMoreFieldOfATag() throws BadZnodeException {
         byte[] data = json("{'version':2,'previous_epoch':7,'locks':['a','b']}");
 
-        assertThat(ProcessLocksField.encode(new RegistrationMark(7), Set.of("b", "a")))
+        assertThat(ProcessLocksField.encode(new RegistrationTag(7), Set.of("b", "a")))
                 .isEqualTo(data);
-        assertThat(ProcessLocksField.decode(MARK, data)).containsOnly("a", "b");
-        assertThat(RegistrationMarkZnode.decode(MARK, data)).contains(new RegistrationMark(7));
-        assertThat(ProcessLocksField.decode(MARK, RegistrationMarkZnode.encode(new RegistrationMark(7))))
+        assertThat(ProcessLocksField.decode(TAG, data)).containsOnly("a", "b");
+        assertThat(RegistrationTagZnode.decode(TAG, data)).contains(new RegistrationTag(7));
+        assertThat(ProcessLocksField.decode(TAG, RegistrationTagZnode.encode(new RegistrationTag(7))))
                 .isEmpty();
     }
 
@@ -83,19 +83,19 @@ class HistoryZnodesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {RegistrationMark.UNCLEAN, 0, Long.MAX_VALUE})
-    void aMarkHasItsStoredFormat(long epoch) throws BadZnodeException {
+    @ValueSource(longs = {RegistrationTag.UNCLEAN, 0, Long.MAX_VALUE})
+    void aTagHasItsStoredFormat(long epoch) throws BadZnodeException {
         byte[] data = json("{'version':2,'previous_epoch':" + epoch + "}");
 
-        assertThat(RegistrationMarkZnode.encode(new RegistrationMark(epoch))).isEqualTo(data);
-        assertThat(RegistrationMarkZnode.decode(MARK, data)).contains(new RegistrationMark(epoch));
+        assertThat(RegistrationTagZnode.encode(new RegistrationTag(epoch))).isEqualTo(data);
+        assertThat(RegistrationTagZnode.decode(TAG, data)).contains(new RegistrationTag(epoch));
     }
 
-    /** Older nodes write marks without data, and the znode of known brokers is created without. */
+    /** Older nodes write tags without data, and the znode of known brokers is created without. */
     @ParameterizedTest
     @NullAndEmptySource
     void noDataMeansThatNothingIsKnown(String data) throws BadZnodeException {
-        assertThat(RegistrationMarkZnode.decode(MARK, json(data))).isEmpty();
+        assertThat(RegistrationTagZnode.decode(TAG, json(data))).isEmpty();
         assertThat(KnownBrokersZnode.decode(json(data))).isEqualTo(KnownBrokers.NONE);
     }
 
@@ -103,7 +103,7 @@ class HistoryZnodesTest {
     void unknownFieldsAreSkipped() throws BadZnodeException {
         byte[] data = json("{'version':3,'later':{'a':[1]}}");
 
-        assertThat(RegistrationMarkZnode.decode(MARK, data)).contains(new RegistrationMark(RegistrationMark.UNCLEAN));
+        assertThat(RegistrationTagZnode.decode(TAG, data)).contains(new RegistrationTag(RegistrationTag.UNCLEAN));
         assertThat(KnownBrokersZnode.decode(data)).isEqualTo(KnownBrokers.NONE);
     }
 
@@ -136,17 +136,17 @@ class HistoryZnodesTest {
                 "{'previous_epoch':'x'}",
                 "{'previous_epoch':9223372036854775808}"
             })
-    void anInvalidMarkIsRefusedWithItsPath(String data) {
-        assertThatThrownBy(() -> RegistrationMarkZnode.decode(MARK, json(data)))
+    void anInvalidTagIsRefusedWithItsPath(String data) {
+        assertThatThrownBy(() -> RegistrationTagZnode.decode(TAG, json(data)))
                 .isInstanceOf(BadZnodeException.class)
-                .hasMessageContaining(MARK);
+                .hasMessageContaining(TAG);
     }
 
     @Test
-    void aMarkIsNamedAfterItsBroker() {
-        assertThat(RegistrationMarkZnode.sequencePath(12)).isEqualTo("/regent/registrations/12-");
-        assertThat(RegistrationMarkZnode.brokerId("12-0000000004")).hasValue(12);
-        assertThat(RegistrationMarkZnode.brokerId(Integer.MAX_VALUE + "-0000000004"))
+    void aTagIsNamedAfterItsBroker() {
+        assertThat(RegistrationTagZnode.sequencePath(12)).isEqualTo("/regent/registrations/12-");
+        assertThat(RegistrationTagZnode.brokerId("12-0000000004")).hasValue(12);
+        assertThat(RegistrationTagZnode.brokerId(Integer.MAX_VALUE + "-0000000004"))
                 .hasValue(Integer.MAX_VALUE);
     }
 
@@ -158,7 +158,7 @@ class HistoryZnodesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"orders", "12", "orders@-1", "9999999999-1"})
-    void otherNamesAreNotMarks(String name) {
-        assertThat(RegistrationMarkZnode.brokerId(name)).isEmpty();
+    void otherNamesAreNotTags(String name) {
+        assertThat(RegistrationTagZnode.brokerId(name)).isEmpty();
     }
 }

@@ -10,7 +10,10 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** {@link PlainJson} and {@link Fields} must read the same. A space before the data selects {@link Fields}. */
+/**
+ * {@link PlainJson} and {@link JsonFieldReader} must read the same. A space before the data selects
+ * {@link JsonFieldReader}.
+ */
 class PlainJsonTest {
 
     private static final int TRIES = 50_000;

@@ -1,16 +1,16 @@
 package io.regent.view;
 
 import io.regent.broker.api.routing.HealthReport;
-import io.regent.broker.cluster.feed.TopicSettings;
+import io.regent.broker.cluster.feed.TopicSettingsSnapshot;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.cluster.insight.BrokerInsight.ControllerInsight;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.loop.NoticedDeath;
-import io.regent.controller.loop.PastTerm;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.loop.status.NoticedDeath;
+import io.regent.controller.loop.status.PastTerm;
 import io.regent.metadata.ForeignRate;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public final class FakeCluster implements ControllerInsight {
     public volatile List<PastTerm> terms = List.of();
     public volatile Optional<OperationsState> operations = Optional.empty();
     public volatile OptionalLong zooKeeperUnreachableSinceMs = OptionalLong.empty();
-    public volatile TopicSettings settings = new TopicSettings(Map.of(), 1);
+    public volatile TopicSettingsSnapshot settings = new TopicSettingsSnapshot(Map.of(), 1);
 
     /** While it is set, requests for reassignments and transactions get no response. */
     public volatile boolean hangs;
@@ -89,7 +89,7 @@ public final class FakeCluster implements ControllerInsight {
     public void configure(String topic, Map<String, String> overrides) {
         Map<String, Map<String, String>> all = new HashMap<>(settings.overrides());
         all.put(topic, overrides);
-        settings = new TopicSettings(all, settings.defaultMinIsr());
+        settings = new TopicSettingsSnapshot(all, settings.defaultMinIsr());
     }
 
     /** This node becomes the controller; the next announcement is its first. */

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.broker.api.routing.HealthReport;
-import io.regent.broker.cluster.feed.TopicSettings;
+import io.regent.broker.cluster.feed.TopicSettingsSnapshot;
 import io.regent.broker.cluster.insight.AdminEndpoint;
-import io.regent.controller.fitness.Finding;
+import io.regent.controller.election.fitness.Finding;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -207,7 +207,7 @@ class HttpAdminEndpointTest {
 
     @Test
     void partitionsThatRefuseWritesComeAfterLeaderlessOnesAndStillCountAsUnderReplicated() throws Exception {
-        cluster.settings = new TopicSettings(Map.of(), 2);
+        cluster.settings = new TopicSettingsSnapshot(Map.of(), 2);
         cluster.configure("lenient", Map.of("min.insync.replicas", "1"));
         List.of("__consumer_offsets", "strict", "single", "without-leader")
                 .forEach(topic -> cluster.configure(topic, Map.of()));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
-import io.regent.controller.fitness.Finding;
+import io.regent.controller.election.fitness.Finding;
 import io.regent.metadata.ForeignRate;
 import io.regent.testing.Browser;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
-import io.regent.controller.port.PeerWatch.ConnectionState;
-import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.Handshake;
+import io.regent.controller.link.transport.Connector;
+import io.regent.controller.link.transport.Handshake;
+import io.regent.controller.loop.port.PeerWatch.ConnectionState;
 import io.regent.metadata.Endpoint;
 
 /**

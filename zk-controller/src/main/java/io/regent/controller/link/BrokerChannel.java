@@ -1,15 +1,15 @@
 package io.regent.controller.link;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.BrokerQuery;
-import io.regent.controller.transport.BrokerConnection;
-import io.regent.controller.transport.BrokerResponse;
-import io.regent.controller.transport.BrokerTransport;
-import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.LinkSettings;
-import io.regent.controller.transport.Obstacle;
-import io.regent.controller.transport.Obstacles;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.BrokerQuery;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.link.transport.BrokerConnection;
+import io.regent.controller.link.transport.BrokerResponse;
+import io.regent.controller.link.transport.BrokerTransport;
+import io.regent.controller.link.transport.Connector;
+import io.regent.controller.link.transport.LinkSettings;
+import io.regent.controller.link.transport.Obstacle;
+import io.regent.controller.link.transport.Obstacles;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;

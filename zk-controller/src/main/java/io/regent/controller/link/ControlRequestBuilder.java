@@ -1,9 +1,9 @@
 package io.regent.controller.link;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.StopReplica;
-import io.regent.controller.transport.Body;
-import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.core.decision.StopReplica;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.link.transport.Body;
+import io.regent.controller.link.transport.LinkSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;

@@ -1,10 +1,10 @@
 package io.regent.controller.link;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.StopReplica;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.LinkEvent;
-import io.regent.controller.transport.BrokerResponse;
+import io.regent.controller.core.decision.StopReplica;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.link.transport.BrokerResponse;
+import io.regent.controller.loop.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;

@@ -1,7 +1,7 @@
 package io.regent.controller.link;
 
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.StopReplica;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.StopReplica;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionSet;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.regent.controller.link;
 
-import io.regent.controller.decision.StopReplica;
+import io.regent.controller.core.decision.StopReplica;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;

@@ -1,11 +1,11 @@
 package io.regent.controller.link;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.BrokerQuery;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.LinkEvent;
-import io.regent.controller.transport.BrokerConnection;
-import io.regent.controller.transport.BrokerTransport;
+import io.regent.controller.core.decision.BrokerQuery;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.link.transport.BrokerConnection;
+import io.regent.controller.link.transport.BrokerTransport;
+import io.regent.controller.loop.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.KnownBrokers;

@@ -1,8 +1,8 @@
 package io.regent.controller.link;
 
-import io.regent.controller.Term;
-import io.regent.controller.transport.Body;
-import io.regent.controller.transport.BrokerConnection;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.link.transport.Body;
+import io.regent.controller.link.transport.BrokerConnection;
 import io.regent.metadata.BrokerRegistration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,10 +1,10 @@
 package io.regent.controller.link;
 
 import io.netty.buffer.ByteBufAllocator;
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.transport.Body;
-import io.regent.controller.transport.BrokerResponse;
-import io.regent.controller.transport.RequestFrame;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.link.transport.Body;
+import io.regent.controller.link.transport.BrokerResponse;
+import io.regent.controller.link.transport.RequestFrame;
 import io.regent.metadata.BrokerRegistration;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,22 +2,22 @@ package io.regent.controller.link;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.regent.controller.Controller;
-import io.regent.controller.ControllerSettings;
-import io.regent.controller.Term;
-import io.regent.controller.decision.Commit;
-import io.regent.controller.decision.Decision;
-import io.regent.controller.decision.DecisionCheck;
-import io.regent.controller.decision.Write;
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerRequests.PartitionChange;
-import io.regent.controller.event.ControllerRequests.TopicRef;
-import io.regent.controller.event.Event;
-import io.regent.controller.event.Outcome;
-import io.regent.controller.event.StoredHistory;
-import io.regent.controller.port.LinkEvent;
-import io.regent.controller.transport.Body;
-import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.core.Controller;
+import io.regent.controller.core.decision.Commit;
+import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.DecisionCheck;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerRequests.PartitionChange;
+import io.regent.controller.core.event.ControllerRequests.TopicRef;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.Outcome;
+import io.regent.controller.core.event.StoredHistory;
+import io.regent.controller.link.transport.Body;
+import io.regent.controller.link.transport.LinkSettings;
+import io.regent.controller.loop.port.LinkEvent;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -26,7 +26,7 @@ import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.RollCall;
 import io.regent.metadata.TopicId;
@@ -100,7 +100,7 @@ public final class SimulatedTakeover {
         private static BrokerRegistration broker(int id, long epoch, String listener) {
             Endpoint at = new Endpoint(listener, SecurityProtocol.PLAINTEXT.name, "127.0.0.1", PORT + id);
             return new BrokerRegistration(id, epoch, List.of(at), Optional.empty(), -1, Map.of(), 0, 5)
-                    .withMark(new RegistrationMark(RegistrationMark.UNCLEAN));
+                    .withTag(new RegistrationTag(RegistrationTag.UNCLEAN));
         }
 
         private TopicImage topic(int number) {

@@ -1,6 +1,6 @@
 package io.regent.controller.link;
 
-import io.regent.controller.transport.Body;
+import io.regent.controller.link.transport.Body;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.NoSuchElementException;

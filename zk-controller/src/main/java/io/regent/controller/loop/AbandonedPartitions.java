@@ -1,6 +1,6 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Term;
+import io.regent.controller.core.decision.Term;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.PartitionId;

@@ -1,15 +1,19 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.PendingElections;
-import io.regent.controller.Term;
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.Decision;
-import io.regent.controller.decision.DecisionCheck;
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.LoopPorts;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.DecisionCheck;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.leadership.PendingElections;
+import io.regent.controller.detect.verdict.AvoidedBrokers;
+import io.regent.controller.detect.verdict.Peers;
+import io.regent.controller.loop.port.Delays;
+import io.regent.controller.loop.port.LoopPorts;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.loop.status.TermObserver;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterDelta;
 import io.regent.metadata.ClusterImage;
@@ -104,7 +108,7 @@ final class ActiveTerm {
             Peers peers,
             AvoidedBrokers avoided,
             StoredStates storedStates,
-            CommitQueue.Delays delays,
+            Delays delays,
             TermObserver observer,
             long recoveryTimeoutMs) {
         this.comparisonTimer = new ComparisonTimer(recoveryTimeoutMs, delays, this::add);

@@ -2,12 +2,13 @@ package io.regent.controller.loop;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
-import io.regent.controller.Term;
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.Commit;
-import io.regent.controller.decision.WriteLimits;
-import io.regent.controller.port.CoordinationStore;
-import io.regent.controller.port.Timers;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.Commit;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.WriteLimits;
+import io.regent.controller.loop.port.CoordinationStore;
+import io.regent.controller.loop.port.Delays;
+import io.regent.controller.loop.port.Timers;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -67,11 +68,6 @@ final class CommitQueue {
 
     private boolean paused;
     private long decidedMs;
-
-    /** Runs a task after a delay, unless the term is over by then. */
-    interface Delays {
-        void after(long delayMs, Runnable task);
-    }
 
     private static final class Entry {
         private final long ticket;

@@ -1,6 +1,7 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.event.Event;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.loop.port.Delays;
 import java.util.function.Consumer;
 
 /**
@@ -19,13 +20,13 @@ final class ComparisonTimer {
     static final long NEXT_PART_MS = 5_000;
 
     private final long timeoutMs;
-    private final CommitQueue.Delays delays;
+    private final Delays delays;
     private final Consumer<Event> listener;
 
     /** How many bulk responses have arrived within the last {@link #NEXT_PART_MS}. */
     private int recentParts;
 
-    ComparisonTimer(long timeoutMs, CommitQueue.Delays delays, Consumer<Event> listener) {
+    ComparisonTimer(long timeoutMs, Delays delays, Consumer<Event> listener) {
         this.timeoutMs = timeoutMs;
         this.delays = delays;
         this.listener = listener;

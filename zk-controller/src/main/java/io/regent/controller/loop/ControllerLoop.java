@@ -1,15 +1,37 @@
 package io.regent.controller.loop;
 
 import io.regent.common.AttemptLimit;
-import io.regent.controller.Term;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.LinkEvent;
-import io.regent.controller.port.LoopPorts;
-import io.regent.controller.port.PeerWatch;
-import io.regent.controller.port.Standing;
-import io.regent.controller.port.StoreEvent;
-import io.regent.controller.port.UnreliablePeers;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.detect.verdict.AvoidedBrokers;
+import io.regent.controller.detect.verdict.DeathReports;
+import io.regent.controller.detect.verdict.FlappingNodes;
+import io.regent.controller.detect.verdict.PartialCuts;
+import io.regent.controller.detect.verdict.Peers;
+import io.regent.controller.detect.verdict.RollCalls;
+import io.regent.controller.detect.verdict.SilentNodes;
+import io.regent.controller.detect.verdict.StandingReporter;
+import io.regent.controller.election.BrokerReachability;
+import io.regent.controller.election.BrokerSurveys;
+import io.regent.controller.election.Candidate;
+import io.regent.controller.election.NodeFitness;
+import io.regent.controller.election.TermClock;
+import io.regent.controller.election.TermTimeline;
+import io.regent.controller.loop.port.LinkEvent;
+import io.regent.controller.loop.port.LoopPorts;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.loop.state.CurrentPhase;
+import io.regent.controller.loop.state.Inbound;
+import io.regent.controller.loop.state.LoopPhase;
+import io.regent.controller.loop.state.NodeSettings;
+import io.regent.controller.loop.status.ControllerMetrics;
+import io.regent.controller.loop.status.LoopStatus;
+import io.regent.controller.loop.status.TermHistory;
 import io.regent.metadata.ClusterImage;
 import java.util.Optional;
 import java.util.Queue;
@@ -26,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <p>The loop has no thread and no clock of its own. Input may arrive on any thread, and waits in an inbox until the
  * owner calls {@link #turn}, from one thread at a time. A turn never blocks.
  *
- * <p>The loop is in one {@link Phase} at a time, and starts in {@code NO_SESSION}. These are the transitions:
+ * <p>The loop is in one {@link LoopPhase} at a time, and starts in {@code NO_SESSION}. These are the transitions:
  *
  * <pre>
  * NO_SESSION to
@@ -285,7 +307,7 @@ public final class ControllerLoop {
         String reason = "the event loop failed: " + cause;
         if (activeTerm != null) {
             resignAndRunAgain(reason);
-        } else if (phase.is(Phase.ELECTED) || phase.is(Phase.ACTIVE)) {
+        } else if (phase.is(LoopPhase.ELECTED) || phase.is(LoopPhase.ACTIVE)) {
             // The failure has interrupted the start or the end of a term. The next election replaces its /controller.
             candidate.runAfterBackoff();
         } else {
@@ -349,7 +371,7 @@ public final class ControllerLoop {
         if (activeTerm != null) {
             resign(reason);
         }
-        phase.enter(Phase.CLOSED);
+        phase.enter(LoopPhase.CLOSED);
     }
 
     private void request(Inbound.FromClient client) {
@@ -388,7 +410,7 @@ public final class ControllerLoop {
     }
 
     private void storeEvent(StoreEvent event) {
-        if (phase.is(Phase.CLOSED)) {
+        if (phase.is(LoopPhase.CLOSED)) {
             if (event instanceof StoreEvent.Elected late) {
                 ports.store().resign(late.term());
             }
@@ -400,7 +422,7 @@ public final class ControllerLoop {
                 if (activeTerm != null) {
                     resign("the ZooKeeper session expired");
                 }
-                phase.enter(Phase.NO_SESSION);
+                phase.enter(LoopPhase.NO_SESSION);
             }
             case StoreEvent.Elected elected -> elected(elected.term());
             case StoreEvent.Loaded loaded -> loaded(loaded);
@@ -455,7 +477,7 @@ public final class ControllerLoop {
     }
 
     private void resignIfCutLasts() {
-        if (phase.is(Phase.ACTIVE) && cuts.isReportedByBroker()) {
+        if (phase.is(LoopPhase.ACTIVE) && cuts.isReportedByBroker()) {
             phase.after(
                     PartialCuts.CONFIRM_MS,
                     () -> cuts.reasonToResign(ports.timers().nowMs()).ifPresent(this::resignAndYield));
@@ -473,7 +495,7 @@ public final class ControllerLoop {
 
     /** Passes on the live and the suspected brokers, after a change of the registrations or of a suspicion. */
     private void liveBrokersMayHaveChanged() {
-        if (phase.is(Phase.ELECTED)) {
+        if (phase.is(LoopPhase.ELECTED)) {
             // A node that has just started may read the registrations only after it was elected.
             activeTerm.announceController(peers.live());
         } else {
@@ -483,7 +505,7 @@ public final class ControllerLoop {
     }
 
     private void protocolMayHaveChanged() {
-        if (phase.is(Phase.ACTIVE)) {
+        if (phase.is(LoopPhase.ACTIVE)) {
             fitness.lowestProtocol().ifPresent(lowest -> addToTerm(new Event.ProtocolObserved(lowest)));
         }
     }
@@ -560,7 +582,7 @@ public final class ControllerLoop {
     }
 
     private void elected(Term term) {
-        if (!phase.is(Phase.CANDIDATE)) {
+        if (!phase.is(LoopPhase.CANDIDATE)) {
             ports.store().resign(term);
             return;
         }
@@ -569,7 +591,7 @@ public final class ControllerLoop {
             candidate.runForController();
             return;
         }
-        phase.enter(Phase.ELECTED);
+        phase.enter(LoopPhase.ELECTED);
         candidate.elected();
         activeTerm = new ActiveTerm(
                 term,
@@ -595,10 +617,10 @@ public final class ControllerLoop {
     }
 
     private void loaded(StoreEvent.Loaded loaded) {
-        if (!phase.is(Phase.ELECTED) || !activeTerm.term().equals(loaded.term())) {
+        if (!phase.is(LoopPhase.ELECTED) || !activeTerm.term().equals(loaded.term())) {
             return;
         }
-        phase.enter(Phase.ACTIVE);
+        phase.enter(LoopPhase.ACTIVE);
         loadTimeoutMs = FIRST_LOAD_TIMEOUT_MS;
         for (String unreadable : loaded.unreadable()) {
             LOG.error("[{}] {}. The controller ignores it until it is repaired.", loaded.term(), unreadable);
@@ -634,7 +656,7 @@ public final class ControllerLoop {
     }
 
     private void electionFailed(String reason) {
-        if (phase.is(Phase.ELECTED)) {
+        if (phase.is(LoopPhase.ELECTED)) {
             resignAndRunAgain(reason);
         } else {
             candidate.electionFailed(reason);

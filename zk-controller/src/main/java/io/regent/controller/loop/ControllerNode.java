@@ -1,14 +1,18 @@
 package io.regent.controller.loop;
 
 import io.regent.common.EssentialThreads;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.BrokerLink;
-import io.regent.controller.port.CoordinationStore;
-import io.regent.controller.port.LoopPorts;
-import io.regent.controller.port.PeerWatch;
-import io.regent.controller.port.Standing;
-import io.regent.controller.port.Timers;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.loop.port.BrokerLink;
+import io.regent.controller.loop.port.CoordinationStore;
+import io.regent.controller.loop.port.LoopPorts;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.Timers;
+import io.regent.controller.loop.state.NodeSettings;
+import io.regent.controller.loop.status.ControllerMetrics;
+import io.regent.controller.loop.status.LoopStatus;
+import io.regent.controller.loop.status.TermHistory;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
 import java.util.Collection;

@@ -1,12 +1,12 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Controller;
-import io.regent.controller.Term;
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.Commit;
-import io.regent.controller.decision.Commits;
-import io.regent.controller.decision.Decision;
-import io.regent.controller.event.Event;
+import io.regent.controller.core.Controller;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.Commit;
+import io.regent.controller.core.decision.Commits;
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.Event;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Collection;

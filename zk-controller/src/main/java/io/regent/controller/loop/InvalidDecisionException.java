@@ -1,7 +1,7 @@
 package io.regent.controller.loop;
 
 import com.google.common.base.Ascii;
-import io.regent.controller.event.Event;
+import io.regent.controller.core.event.Event;
 import io.regent.metadata.PartitionId;
 import java.util.SortedMap;
 import java.util.stream.Collectors;

@@ -1,9 +1,9 @@
 package io.regent.controller.loop;
 
 import com.google.common.collect.Maps;
-import io.regent.controller.decision.Decision;
-import io.regent.controller.decision.Reason;
-import io.regent.controller.event.PlanReadings;
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.Reason;
+import io.regent.controller.core.event.PlanReadings;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Operations;

@@ -1,10 +1,11 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.Commit;
-import io.regent.controller.decision.Decision;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.LoopPorts;
+import io.regent.controller.core.decision.Commit;
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.loop.port.Delays;
+import io.regent.controller.loop.port.LoopPorts;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -45,7 +46,7 @@ final class PlanPacer {
 
     private final Term term;
     private final LoopPorts ports;
-    private final CommitQueue.Delays delays;
+    private final Delays delays;
     private final Consumer<Event> events;
 
     /** The image after the last durable decision. */
@@ -67,7 +68,7 @@ final class PlanPacer {
     private boolean isStepPending;
     private boolean isHandoverPending;
 
-    PlanPacer(Term term, LoopPorts ports, CommitQueue.Delays delays, Consumer<Event> events) {
+    PlanPacer(Term term, LoopPorts ports, Delays delays, Consumer<Event> events) {
         this.term = term;
         this.ports = ports;
         this.delays = delays;

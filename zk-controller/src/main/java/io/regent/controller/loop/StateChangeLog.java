@@ -1,7 +1,7 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.Decision;
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.Term;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;

@@ -1,5 +1,7 @@
 package io.regent.controller.loop;
 
+import io.regent.controller.loop.port.Delays;
+
 /**
  * Decides when a term announces the stored states without waiting for the writes of its first decision. Normally it
  * does not: the new leaders are more urgent, and all else follows them. But the term before may have stored new leaders
@@ -11,7 +13,7 @@ final class StoredStates {
     /** The stored states are announced when no commit of the first decision has become durable for this long. */
     static final long STALLED_MS = 1_000;
 
-    private final CommitQueue.Delays delays;
+    private final Delays delays;
     private final boolean goFirst;
 
     private long durableCommits;
@@ -19,7 +21,7 @@ final class StoredStates {
     private boolean isWaiting;
 
     /** @param goFirst whether to announce them before anything is written */
-    StoredStates(CommitQueue.Delays delays, boolean goFirst) {
+    StoredStates(Delays delays, boolean goFirst) {
         this.delays = delays;
         this.goFirst = goFirst;
     }

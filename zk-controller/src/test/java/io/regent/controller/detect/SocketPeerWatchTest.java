@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.InetAddresses;
 import io.regent.common.net.HostResolver;
-import io.regent.controller.GivenBrokers;
-import io.regent.controller.port.PeerWatch;
-import io.regent.controller.port.PeerWatch.Report;
-import io.regent.controller.transport.Connector;
+import io.regent.controller.core.GivenBrokers;
+import io.regent.controller.link.transport.Connector;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.port.PeerWatch.Report;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.testing.SilentAddress;

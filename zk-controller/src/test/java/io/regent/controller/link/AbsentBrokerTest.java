@@ -7,12 +7,12 @@ import static io.regent.controller.link.Fixtures.to1;
 import static io.regent.controller.link.Fixtures.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.NewReplicas;
-import io.regent.controller.port.LinkEvent;
-import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.NewReplicas;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.link.transport.Connector;
+import io.regent.controller.link.transport.LinkSettings;
+import io.regent.controller.loop.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionSet;

@@ -3,8 +3,8 @@ package io.regent.controller.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.link.transport.Connector;
+import io.regent.controller.link.transport.LinkSettings;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.PartitionId;
 import java.io.IOException;

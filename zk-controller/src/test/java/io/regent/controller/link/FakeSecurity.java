@@ -1,6 +1,6 @@
 package io.regent.controller.link;
 
-import io.regent.controller.transport.ConnectionSecurity;
+import io.regent.controller.link.transport.ConnectionSecurity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.regent.controller.link;
 
-import io.regent.controller.transport.Body;
-import io.regent.controller.transport.BrokerConnection;
-import io.regent.controller.transport.BrokerResponse;
-import io.regent.controller.transport.BrokerTransport;
+import io.regent.controller.link.transport.Body;
+import io.regent.controller.link.transport.BrokerConnection;
+import io.regent.controller.link.transport.BrokerResponse;
+import io.regent.controller.link.transport.BrokerTransport;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.LogQuestion;

@@ -1,8 +1,8 @@
 package io.regent.controller.link;
 
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.NewReplicas;
-import io.regent.controller.decision.StopReplica;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.NewReplicas;
+import io.regent.controller.core.decision.StopReplica;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;

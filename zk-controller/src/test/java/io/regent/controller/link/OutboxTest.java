@@ -6,9 +6,9 @@ import static io.regent.controller.link.Fixtures.to1;
 import static io.regent.controller.link.Fixtures.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.NewReplicas;
-import io.regent.controller.decision.StopReplica;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.NewReplicas;
+import io.regent.controller.core.decision.StopReplica;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;

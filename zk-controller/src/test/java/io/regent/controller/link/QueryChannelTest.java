@@ -5,12 +5,12 @@ import static io.regent.controller.link.Fixtures.image;
 import static io.regent.controller.link.Fixtures.to1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.BrokerQuery;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.LinkEvent;
-import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.core.decision.BrokerQuery;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.link.transport.Connector;
+import io.regent.controller.link.transport.LinkSettings;
+import io.regent.controller.loop.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LogEnd;

@@ -3,10 +3,10 @@ package io.regent.controller.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import io.regent.controller.ControllerSettings;
-import io.regent.controller.decision.Write;
-import io.regent.controller.transport.Body;
-import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.link.transport.Body;
+import io.regent.controller.link.transport.LinkSettings;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;

@@ -2,12 +2,12 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.Commit;
-import io.regent.controller.decision.NewReplicas;
-import io.regent.controller.decision.Write;
-import io.regent.controller.decision.WriteLimits;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.Commit;
+import io.regent.controller.core.decision.NewReplicas;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.core.decision.WriteLimits;
 import io.regent.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.Collections;

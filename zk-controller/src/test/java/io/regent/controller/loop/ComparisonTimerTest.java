@@ -2,7 +2,7 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.event.Event;
+import io.regent.controller.core.event.Event;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
 import java.util.ArrayList;

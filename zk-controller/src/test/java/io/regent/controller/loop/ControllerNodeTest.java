@@ -2,8 +2,10 @@ package io.regent.controller.loop;
 
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.ControllerSettings;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.loop.state.NodeSettings;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

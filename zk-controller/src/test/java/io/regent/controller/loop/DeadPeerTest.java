@@ -2,14 +2,15 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.GivenBrokers;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.GivenBrokers;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.detect.verdict.DeathReports;
+import io.regent.controller.loop.port.StoreEvent;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
@@ -29,7 +30,7 @@ class DeadPeerTest extends PeerFixture {
 
     @Override
     BrokerRegistration broker(int id, long epoch) {
-        return super.broker(id, epoch).withMark(new RegistrationMark(RegistrationMark.UNCLEAN));
+        return super.broker(id, epoch).withTag(new RegistrationTag(RegistrationTag.UNCLEAN));
     }
 
     private void die(int brokerId) {

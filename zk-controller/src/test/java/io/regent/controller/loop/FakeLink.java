@@ -1,11 +1,11 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.BrokerQuery;
-import io.regent.controller.fitness.BrokerSurvey;
-import io.regent.controller.port.BrokerLink;
-import io.regent.controller.port.LinkEvent;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.BrokerQuery;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.election.fitness.BrokerSurvey;
+import io.regent.controller.loop.port.BrokerLink;
+import io.regent.controller.loop.port.LinkEvent;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PartitionId;

@@ -2,15 +2,17 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.GivenBrokers;
-import io.regent.controller.Term;
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.Commit;
-import io.regent.controller.decision.Decision;
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.GivenBrokers;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.Commit;
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.election.Candidate;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.loop.state.Candidacy;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;

@@ -1,9 +1,11 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.GivenBrokers;
-import io.regent.controller.Term;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.GivenBrokers;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.detect.verdict.DeathReports;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.loop.state.Candidacy;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Arrays;

@@ -2,12 +2,15 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.GivenBrokers;
-import io.regent.controller.Term;
-import io.regent.controller.port.PeerWatch;
-import io.regent.controller.port.SilenceReports;
-import io.regent.controller.port.SilenceReportsTest;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.GivenBrokers;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.election.BrokerReachability;
+import io.regent.controller.election.PreferredTakeover;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.port.SilenceReports;
+import io.regent.controller.loop.port.SilenceReportsTest;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.loop.state.Candidacy;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Arrays;

@@ -2,11 +2,12 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.GivenBrokers;
-import io.regent.controller.Term;
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.GivenBrokers;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.loop.state.Candidacy;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.ArrayList;

@@ -2,9 +2,10 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.detect.verdict.RollCalls;
+import io.regent.controller.loop.port.StoreEvent;
 import io.regent.metadata.RollCall;
 import java.util.List;
 import java.util.Set;

@@ -1,15 +1,15 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.decision.Announcements;
-import io.regent.controller.decision.Commit;
-import io.regent.controller.decision.Decision;
-import io.regent.controller.decision.FollowUps;
-import io.regent.controller.decision.NewReplicas;
-import io.regent.controller.decision.Write;
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.Event;
-import io.regent.controller.event.Outcome;
+import io.regent.controller.core.decision.Announcements;
+import io.regent.controller.core.decision.Commit;
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.FollowUps;
+import io.regent.controller.core.decision.NewReplicas;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.Outcome;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterDelta;
 import io.regent.metadata.ClusterImage;

@@ -2,16 +2,19 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.ControllerSettings;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.PeerWatch;
-import io.regent.controller.port.SilenceReports;
-import io.regent.controller.port.SilenceReportsTest;
-import io.regent.controller.port.Standing;
-import io.regent.controller.port.Standing.ControllerKind;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.election.Candidate;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.port.SilenceReports;
+import io.regent.controller.loop.port.SilenceReportsTest;
+import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.Standing.ControllerKind;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.loop.state.NodeSettings;
 import io.regent.metadata.BrokerRegistration;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -52,7 +55,7 @@ class SilentNodeTest extends PeerFixture {
 
     private void registerRegentBroker3(long epoch) {
         List<BrokerRegistration> all = new ArrayList<>(brokers(1, 2, 4, 5));
-        all.add(2, broker(3, epoch).withMark(new RegistrationMark(RegistrationMark.UNCLEAN)));
+        all.add(2, broker(3, epoch).withTag(new RegistrationTag(RegistrationTag.UNCLEAN)));
         deliver(new StoreEvent.BrokersObserved(all));
     }
 

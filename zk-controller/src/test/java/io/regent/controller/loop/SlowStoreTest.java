@@ -1,14 +1,17 @@
 package io.regent.controller.loop;
 
-import static io.regent.controller.GivenBrokers.broker;
+import static io.regent.controller.core.GivenBrokers.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.controller.Controller;
-import io.regent.controller.ControllerSettings;
-import io.regent.controller.Term;
-import io.regent.controller.event.StoredHistory;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.Controller;
+import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.StoredHistory;
+import io.regent.controller.election.BrokerReachability;
+import io.regent.controller.election.Candidate;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.loop.state.Candidacy;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;

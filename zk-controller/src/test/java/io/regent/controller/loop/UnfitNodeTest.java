@@ -1,20 +1,25 @@
 package io.regent.controller.loop;
 
-import static io.regent.controller.fitness.GivenSurveys.kafka39;
-import static io.regent.controller.fitness.GivenSurveys.with;
-import static io.regent.controller.fitness.GivenSurveys.withoutSettings;
+import static io.regent.controller.election.fitness.GivenSurveys.kafka39;
+import static io.regent.controller.election.fitness.GivenSurveys.with;
+import static io.regent.controller.election.fitness.GivenSurveys.withoutSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.yammer.metrics.core.Gauge;
 import com.yammer.metrics.core.MetricName;
-import io.regent.controller.ControllerSettings;
-import io.regent.controller.GivenBrokers;
-import io.regent.controller.Term;
-import io.regent.controller.fitness.BrokerSurvey;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.fitness.GivenSurveys;
-import io.regent.controller.port.PeerWatch;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.GivenBrokers;
+import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.election.BrokerReachability;
+import io.regent.controller.election.BrokerSurveys;
+import io.regent.controller.election.NodeFitness;
+import io.regent.controller.election.fitness.BrokerSurvey;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.GivenSurveys;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.loop.state.NodeSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;

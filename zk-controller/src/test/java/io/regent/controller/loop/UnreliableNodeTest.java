@@ -2,15 +2,19 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.Term;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.PeerWatch;
-import io.regent.controller.port.SilenceReports;
-import io.regent.controller.port.StoreEvent;
-import io.regent.controller.port.UnreliablePeers;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.detect.verdict.AvoidedBrokers;
+import io.regent.controller.detect.verdict.FlappingNodes;
+import io.regent.controller.detect.verdict.PartialCuts;
+import io.regent.controller.election.BrokerReachability;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.port.SilenceReports;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.loop.port.UnreliablePeers;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +33,7 @@ class UnreliableNodeTest extends PeerFixture {
 
     @Override
     BrokerRegistration broker(int id, long epoch) {
-        return super.broker(id, epoch).withMark(new RegistrationMark(RegistrationMark.UNCLEAN));
+        return super.broker(id, epoch).withTag(new RegistrationTag(RegistrationTag.UNCLEAN));
     }
 
     /** @param silentTo the node that each of these witnesses reports */

@@ -2,10 +2,10 @@ package io.regent.controller.search;
 
 import static io.regent.controller.search.RegentTerm.PARTITION;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.BrokerQuery;
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.Event;
+import io.regent.controller.core.decision.BrokerQuery;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.Event;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderRecovery;

@@ -1,11 +1,11 @@
 package io.regent.controller.search;
 
-import io.regent.controller.ElectionRules;
-import io.regent.controller.port.UnreliablePeers;
+import io.regent.controller.core.leadership.ElectionRules;
+import io.regent.controller.loop.port.UnreliablePeers;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -150,7 +150,7 @@ final class Cluster {
     }
 
     private boolean waitsToRegister(Node node) {
-        boolean hasCrashed = node.isRegent() && node.lastCleanEpoch == RegistrationMark.UNCLEAN;
+        boolean hasCrashed = node.isRegent() && node.lastCleanEpoch == RegistrationTag.UNCLEAN;
         return (hasCrashed && ElectionRules.delaysRegistration(state(), node.id))
                 || (node.hasSession() && !mayRegisterEarly(node));
     }
@@ -192,7 +192,7 @@ final class Cluster {
             node.silentSince = now;
         }
         if (how == Node.Status.KILLED || node.hasFailedDirectory) {
-            node.lastCleanEpoch = RegistrationMark.UNCLEAN;
+            node.lastCleanEpoch = RegistrationTag.UNCLEAN;
         }
         if (node.isCut) {
             // No connection to it closes.
@@ -367,7 +367,7 @@ final class Cluster {
 
     private void damage(Node node, Log remaining) {
         node.log = remaining;
-        node.lastCleanEpoch = RegistrationMark.UNCLEAN;
+        node.lastCleanEpoch = RegistrationTag.UNCLEAN;
         mayLoseRecords = true;
     }
 

@@ -1,9 +1,9 @@
 package io.regent.controller.search;
 
-import io.regent.controller.GivenBrokers;
+import io.regent.controller.core.GivenBrokers;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.Replicas;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.Optional;
  * One node of a {@link Cluster}: its process, its session, its disk, and what it knows. Mutable; each cluster has
  * copies of its own.
  */
-final class Node {
+public final class Node {
 
     enum Status {
         RUNNING,
@@ -49,11 +49,11 @@ final class Node {
      */
     int silentSince;
 
-    /** What the mark of the registration says. */
-    long previousEpoch = RegistrationMark.UNCLEAN;
+    /** What the tag of the registration says. */
+    long previousEpoch = RegistrationTag.UNCLEAN;
 
-    /** What the next mark will say: the last broker epoch, unless the node has crashed since. */
-    long lastCleanEpoch = RegistrationMark.UNCLEAN;
+    /** What the next tag will say: the last broker epoch, unless the node has crashed since. */
+    long lastCleanEpoch = RegistrationTag.UNCLEAN;
 
     Log log = Log.EMPTY;
 
@@ -164,7 +164,7 @@ final class Node {
                 Map.of(),
                 0,
                 rules.writesIsrItself() ? 4 : 5,
-                isRegent() ? Optional.of(new RegistrationMark(previousEpoch)) : Optional.empty());
+                isRegent() ? Optional.of(new RegistrationTag(previousEpoch)) : Optional.empty());
     }
 
     /** Adds all but epochs and times, which only the cluster can compare. */
@@ -182,8 +182,8 @@ final class Node {
                     .add(log.start())
                     .add(hasFailedDirectory)
                     .add(isReported)
-                    .add(isRegent() && hasSession() && previousEpoch == RegistrationMark.UNCLEAN)
-                    .add(isRegent() && lastCleanEpoch == RegistrationMark.UNCLEAN)
+                    .add(isRegent() && hasSession() && previousEpoch == RegistrationTag.UNCLEAN)
+                    .add(isRegent() && lastCleanEpoch == RegistrationTag.UNCLEAN)
                     .add(role.leader())
                     .add(role.leader() == id ? role.isr() : Replicas.NONE);
         }

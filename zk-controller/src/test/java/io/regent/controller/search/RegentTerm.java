@@ -1,13 +1,13 @@
 package io.regent.controller.search;
 
-import io.regent.controller.Controller;
-import io.regent.controller.ControllerSettings;
-import io.regent.controller.Term;
-import io.regent.controller.decision.BrokerQuery;
-import io.regent.controller.decision.Decision;
-import io.regent.controller.decision.DecisionCheck;
-import io.regent.controller.event.Event;
-import io.regent.controller.event.StoredHistory;
+import io.regent.controller.core.Controller;
+import io.regent.controller.core.decision.BrokerQuery;
+import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.DecisionCheck;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;

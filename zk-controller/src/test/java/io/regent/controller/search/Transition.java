@@ -5,7 +5,7 @@ import static io.regent.controller.search.RegentTerm.PARTITION;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,12 +165,12 @@ final class Transition {
         return hasCrashed(id) || !before.isr().contains(id);
     }
 
-    /** A mark reports a crash as long as the registration lasts. It no longer counts once a leader has the member. */
+    /** A tag reports a crash as long as the registration lasts. It no longer counts once a leader has the member. */
     private boolean hasCrashed(int id) {
         return (!before.hasLeader() || mayHaveLostRecords(id))
                 && image.registration(id)
-                        .flatMap(broker -> broker.mark())
-                        .filter(mark -> mark.previousEpoch() == RegistrationMark.UNCLEAN)
+                        .flatMap(broker -> broker.tag())
+                        .filter(tag -> tag.previousEpoch() == RegistrationTag.UNCLEAN)
                         .isPresent();
     }
 

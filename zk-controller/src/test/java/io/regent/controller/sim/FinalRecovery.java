@@ -1,5 +1,7 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.sim.check.Convergence;
+import io.regent.controller.sim.check.PlanConvergence;
 import io.regent.metadata.PartitionId;
 import java.util.ArrayList;
 import java.util.List;

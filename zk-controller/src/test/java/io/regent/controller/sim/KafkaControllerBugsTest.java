@@ -2,12 +2,13 @@ package io.regent.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerRequests.NewTopic;
-import io.regent.controller.event.ControllerRequests.RandomValues;
-import io.regent.controller.event.ControllerRequests.TopicRef;
-import io.regent.controller.event.Event;
-import io.regent.controller.event.Outcome;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerRequests.NewTopic;
+import io.regent.controller.core.event.ControllerRequests.RandomValues;
+import io.regent.controller.core.event.ControllerRequests.TopicRef;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.Outcome;
+import io.regent.controller.sim.runtime.SimTrace;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;

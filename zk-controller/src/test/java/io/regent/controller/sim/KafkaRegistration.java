@@ -1,5 +1,6 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.sim.zookeeper.SimSession;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.zk.client.ZkHandle;

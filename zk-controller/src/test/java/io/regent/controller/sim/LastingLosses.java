@@ -1,5 +1,7 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.sim.check.PlanConvergence;
+import io.regent.controller.sim.runtime.SimClock;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.Move;

@@ -1,5 +1,6 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.sim.runtime.SimClock;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;

@@ -2,6 +2,7 @@ package io.regent.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.sim.runtime.SimTrace;
 import io.regent.metadata.BrokerRegistration;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.sim.runtime.SimClock;
+import io.regent.controller.sim.zookeeper.SimTree;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;

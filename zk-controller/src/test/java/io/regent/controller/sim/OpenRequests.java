@@ -1,7 +1,8 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.Event;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.sim.runtime.SimProcess;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
  * The requests of clients that a controller may still carry out. A change that none of them explains is the
  * controller's own.
  */
-final class OpenRequests {
+public final class OpenRequests {
     /** A write may reach ZooKeeper after the connection has broken and the client was refused. */
     private static final long IN_FLIGHT_MS = 1_000;
 
@@ -54,14 +55,14 @@ final class OpenRequests {
     }
 
     /** @param target empty for a cancellation */
-    boolean reassigns(PartitionId partition, Optional<Replicas> target) {
+    public boolean reassigns(PartitionId partition, Optional<Replicas> target) {
         return open.stream()
                 .anyMatch(each -> each.request() instanceof ControllerRequests.AlterReassignments alter
                         && target.equals(alter.targets().get(partition)));
     }
 
     /** For each request that adds partitions to this topic, the brokers that must get none of them. */
-    List<Set<Integer>> barredFrom(String topic) {
+    public List<Set<Integer>> barredFrom(String topic) {
         return open.stream()
                 .filter(each -> addsPartitions(each.request(), topic))
                 .map(Open::drained)

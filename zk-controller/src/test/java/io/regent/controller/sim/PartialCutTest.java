@@ -2,6 +2,7 @@ package io.regent.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.sim.runtime.SimTrace;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;

@@ -1,7 +1,7 @@
 package io.regent.controller.sim;
 
 /** What the default seeds must reach, so that the checks of plans and marks have something to check. */
-enum PlanEvent {
+public enum PlanEvent {
     PLAN_WITH_RATE,
     PLAN_WITHOUT_RATE,
     PLAN_THAT_DRAINS,

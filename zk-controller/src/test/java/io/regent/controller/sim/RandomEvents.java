@@ -1,13 +1,17 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerRequests.ElectionType;
-import io.regent.controller.event.ControllerRequests.MorePartitions;
-import io.regent.controller.event.ControllerRequests.NewTopic;
-import io.regent.controller.event.ControllerRequests.RandomValues;
-import io.regent.controller.event.ControllerRequests.TopicRef;
-import io.regent.controller.event.Event;
-import io.regent.controller.event.Outcome;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerRequests.ElectionType;
+import io.regent.controller.core.event.ControllerRequests.MorePartitions;
+import io.regent.controller.core.event.ControllerRequests.NewTopic;
+import io.regent.controller.core.event.ControllerRequests.RandomValues;
+import io.regent.controller.core.event.ControllerRequests.TopicRef;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.Outcome;
+import io.regent.controller.sim.runtime.SimClock;
+import io.regent.controller.sim.runtime.SimProcess;
+import io.regent.controller.sim.zookeeper.SimServer;
+import io.regent.controller.sim.zookeeper.SimSession;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;

@@ -1,13 +1,18 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.RestartCheck;
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerRequests.TopicRef;
-import io.regent.controller.event.Event;
-import io.regent.controller.plan.Goal;
-import io.regent.controller.plan.Layout;
-import io.regent.controller.plan.Planner;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerRequests.TopicRef;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.leadership.RestartCheck;
+import io.regent.controller.core.planner.Goal;
+import io.regent.controller.core.planner.Layout;
+import io.regent.controller.core.planner.Planner;
+import io.regent.controller.sim.check.ThrottleChecks;
+import io.regent.controller.sim.runtime.SimClock;
+import io.regent.controller.sim.runtime.SimProcess;
+import io.regent.controller.sim.zookeeper.SimSession;
+import io.regent.controller.sim.zookeeper.SimTree;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;

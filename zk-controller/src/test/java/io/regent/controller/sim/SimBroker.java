@@ -1,6 +1,8 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.transport.BrokerResponse;
+import io.regent.controller.link.transport.BrokerResponse;
+import io.regent.controller.sim.check.BrokerSafetyChecks;
+import io.regent.controller.sim.check.SafetyChecks;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderConfirmation;
 import io.regent.metadata.LeaderRecovery;
@@ -50,7 +52,7 @@ import org.apache.kafka.common.requests.UpdateMetadataResponse;
  * and errors are those of Apache Kafka's brokers in ZooKeeper mode; where Regent's brokers are more lenient, a broker
  * of Regent's is too. Its logs outlive it.
  */
-final class SimBroker {
+public final class SimBroker {
 
     /** The leader epoch of a StopReplica that is carried out whatever leader epoch the broker has. */
     private static final int DURING_DELETE = -2;
@@ -71,13 +73,13 @@ final class SimBroker {
     private boolean hasReceivedLeaderAndIsr;
 
     /** A replica on this broker: it leads, follows, or waits for a LeaderAndIsr with a live leader. */
-    static final class Replica {
-        final Uuid topicId;
-        final SimLog log;
-        int leader = NOBODY;
-        int leaderEpoch = NO_EPOCH;
-        int partitionEpoch = NO_EPOCH;
-        Replicas isr = Replicas.NONE;
+    public static final class Replica {
+        public final Uuid topicId;
+        public final SimLog log;
+        public int leader = NOBODY;
+        public int leaderEpoch = NO_EPOCH;
+        public int partitionEpoch = NO_EPOCH;
+        public Replicas isr = Replicas.NONE;
         Replicas replicas = Replicas.NONE;
         LeaderRecovery recovery = LeaderRecovery.RECOVERED;
         /** The replica does not fetch. A leader stays the leader. */
@@ -116,15 +118,15 @@ final class SimBroker {
         this.disk = disk.stored();
     }
 
-    SortedMap<PartitionId, Replica> replicas() {
+    public SortedMap<PartitionId, Replica> replicas() {
         return replicas;
     }
 
-    SortedMap<PartitionId, UpdateMetadataPartitionState> metadata() {
+    public SortedMap<PartitionId, UpdateMetadataPartitionState> metadata() {
         return metadata;
     }
 
-    Set<Integer> liveBrokers() {
+    public Set<Integer> liveBrokers() {
         return liveBrokers;
     }
 

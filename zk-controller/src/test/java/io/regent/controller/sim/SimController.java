@@ -1,15 +1,18 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.ControllerSettings;
+import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.link.BrokerChannels;
+import io.regent.controller.link.transport.Connector;
+import io.regent.controller.link.transport.LinkSettings;
 import io.regent.controller.loop.ControllerLoop;
-import io.regent.controller.loop.ControllerMetrics;
-import io.regent.controller.loop.NodeSettings;
-import io.regent.controller.loop.TermHistory;
-import io.regent.controller.port.LoopPorts;
-import io.regent.controller.port.PeerWatch;
-import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.LinkSettings;
+import io.regent.controller.loop.port.LoopPorts;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.state.NodeSettings;
+import io.regent.controller.loop.status.ControllerMetrics;
+import io.regent.controller.loop.status.TermHistory;
+import io.regent.controller.sim.runtime.SimProcess;
+import io.regent.controller.sim.runtime.SimThread;
+import io.regent.controller.sim.zookeeper.SimSession;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
@@ -25,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
  * The controller of a simulated node, from one start to the next, wired as in {@code BrokerServer}. Store, loop and
  * channels are the real ones; ZooKeeper, network and time are simulated.
  */
-final class SimController {
+public final class SimController {
 
     /** How often a node that was reported dead is tried. */
     private static final long PROBE_MS = 100;
@@ -37,7 +40,7 @@ final class SimController {
     static final long RECOVERY_TIMEOUT_MS = 20_000;
 
     /** The longest time for which a controller may not have seen a change: it may be paused, or without ZooKeeper. */
-    static final long UNSEEN_MS = 30_000;
+    public static final long UNSEEN_MS = 30_000;
 
     /** A node that runs and is connected acts on a change within this time, also if its server lags or is silent. */
     private static final long REACTION_MS = 4_000;
@@ -103,12 +106,12 @@ final class SimController {
         return loop;
     }
 
-    SimPeers peers() {
+    public SimPeers peers() {
         return peers;
     }
 
     /** What this controller writes now takes account of all that happened before this time. */
-    long informedUntilMs() {
+    public long informedUntilMs() {
         return connectedMs.getFirst();
     }
 

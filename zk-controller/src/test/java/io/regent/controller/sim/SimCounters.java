@@ -3,13 +3,16 @@ package io.regent.controller.sim;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.Multiset;
+import io.regent.controller.sim.zookeeper.SimTree;
+import io.regent.controller.sim.zookeeper.SimZkHandle;
+import io.regent.controller.sim.zookeeper.SimZooKeeper;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.Optional;
 
 /** Counts the failures and takeovers of a simulation, to show that a run has covered them. */
-final class SimCounters {
+public final class SimCounters {
 
     private static final String BROKERS = BrokerZnode.PARENT + "/";
 
@@ -72,7 +75,7 @@ final class SimCounters {
         return ImmutableMultiset.copyOf(planEvents);
     }
 
-    void count(PlanEvent event) {
+    public void count(PlanEvent event) {
         planEvents.add(event);
     }
 
@@ -80,11 +83,11 @@ final class SimCounters {
         return ImmutableMultiset.copyOf(situations);
     }
 
-    void reach(Situation situation) {
+    public void reach(Situation situation) {
         situations.add(situation);
     }
 
-    void countIf(boolean happened, PlanEvent event) {
+    public void countIf(boolean happened, PlanEvent event) {
         if (happened) {
             count(event);
         }

@@ -1,21 +1,21 @@
 package io.regent.controller.sim;
 
 import io.regent.metadata.PartitionId;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /** The log directories of one broker, which survive its restarts. */
-final class SimDisk {
+public final class SimDisk {
 
     private final SortedMap<PartitionId, Stored> stored = new TreeMap<>();
 
     /** The broker epoch of the last clean stop, until the next start. */
-    private long cleanEpoch = RegistrationMark.UNCLEAN;
+    private long cleanEpoch = RegistrationTag.UNCLEAN;
 
     /** The log of one replica of one topic. */
-    static final class Stored {
+    public static final class Stored {
         private final Uuid topicId;
         private final SimLog log = new SimLog();
         private int leaderEpoch = -1;
@@ -25,7 +25,7 @@ final class SimDisk {
             this.topicId = topicId;
         }
 
-        Uuid topicId() {
+        public Uuid topicId() {
             return topicId;
         }
 
@@ -42,7 +42,7 @@ final class SimDisk {
             leaderEpoch = Math.max(leaderEpoch, epoch);
         }
 
-        boolean isFailed() {
+        public boolean isFailed() {
             return failed;
         }
 
@@ -51,21 +51,21 @@ final class SimDisk {
         }
     }
 
-    SortedMap<PartitionId, Stored> stored() {
+    public SortedMap<PartitionId, Stored> stored() {
         return stored;
     }
 
     /** The broker stops cleanly, unless a log directory has failed. */
     void closeCleanly(long brokerEpoch) {
         stored.values().forEach(each -> each.log.flush());
-        cleanEpoch = stored.values().stream().anyMatch(Stored::isFailed) ? RegistrationMark.UNCLEAN : brokerEpoch;
+        cleanEpoch = stored.values().stream().anyMatch(Stored::isFailed) ? RegistrationTag.UNCLEAN : brokerEpoch;
     }
 
     /** The broker starts. */
-    RegistrationMark open() {
-        RegistrationMark mark = new RegistrationMark(cleanEpoch);
-        cleanEpoch = RegistrationMark.UNCLEAN;
-        return mark;
+    RegistrationTag open() {
+        RegistrationTag tag = new RegistrationTag(cleanEpoch);
+        cleanEpoch = RegistrationTag.UNCLEAN;
+        return tag;
     }
 
     /** The machine fails: unflushed records are lost. */
@@ -76,7 +76,7 @@ final class SimDisk {
     /** The disk is replaced by an empty one. */
     void empty() {
         stored.clear();
-        cleanEpoch = RegistrationMark.UNCLEAN;
+        cleanEpoch = RegistrationTag.UNCLEAN;
     }
 
     /** Repairs failed log directories, as an operator does while the broker is down. */

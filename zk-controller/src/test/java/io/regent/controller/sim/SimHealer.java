@@ -1,10 +1,12 @@
 package io.regent.controller.sim;
 
 import com.google.common.base.Ticker;
-import io.regent.controller.healing.HealingSettings;
+import io.regent.controller.core.healing.HealingSettings;
 import io.regent.controller.loop.ControllerLoop;
+import io.regent.controller.sim.runtime.SimProcess;
+import io.regent.controller.sim.runtime.SimThread;
 import io.regent.controller.zk.healing.HealingCheck;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerDisks;
 import io.regent.zk.client.ZkUnreachableException;
 import java.util.Map;

@@ -1,5 +1,8 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.sim.runtime.SimClock;
+import io.regent.controller.sim.runtime.SimProcess;
+
 /**
  * Simulated heartbeats. Every running node that can reach a paused one reports it dead after the timeout. Half of the
  * simulations have no heartbeats.

@@ -1,6 +1,8 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.transport.BrokerConnection;
+import io.regent.controller.link.transport.BrokerConnection;
+import io.regent.controller.sim.runtime.SimProcess;
+import io.regent.controller.sim.runtime.SimThread;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import java.util.ArrayDeque;

@@ -1,8 +1,11 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.Event;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.sim.runtime.SimProcess;
+import io.regent.controller.sim.zookeeper.SimSession;
+import io.regent.controller.sim.zookeeper.SimTree;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.zk.client.ZkHandle;

@@ -1,13 +1,14 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerRequests.PartitionChange;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.ErrorCode;
-import io.regent.controller.event.Event;
-import io.regent.controller.event.Outcome;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerRequests.PartitionChange;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.ErrorCode;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.Outcome;
 import io.regent.controller.search.BrokerRules;
 import io.regent.controller.search.KafkaController;
+import io.regent.controller.sim.check.SafetyChecks;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;

@@ -1,8 +1,12 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.transport.Body;
-import io.regent.controller.transport.BrokerConnection;
-import io.regent.controller.transport.BrokerResponse;
+import io.regent.controller.link.transport.Body;
+import io.regent.controller.link.transport.BrokerConnection;
+import io.regent.controller.link.transport.BrokerResponse;
+import io.regent.controller.sim.runtime.SimClock;
+import io.regent.controller.sim.runtime.SimPipe;
+import io.regent.controller.sim.runtime.SimProcess;
+import io.regent.controller.sim.runtime.SimThread;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionId;

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  * The records of one replica, by number. They survive a restart of the process; unflushed ones do not survive a failure
  * of the machine.
  */
-final class SimLog {
+public final class SimLog {
 
     /** Stands for a record below the log start, and matches any record. */
     private static final int DELETED = -1;
@@ -25,12 +25,12 @@ final class SimLog {
     private int flushed;
     private int start;
 
-    List<Integer> records() {
+    public List<Integer> records() {
         return records;
     }
 
     /** The records by offset, with a placeholder for each deleted one. */
-    List<Integer> retained() {
+    public List<Integer> retained() {
         List<Integer> retained = new ArrayList<>(records);
         Collections.fill(retained.subList(0, start), DELETED);
         return retained;
@@ -41,14 +41,14 @@ final class SimLog {
         start = records.size();
     }
 
-    SimLog copy() {
+    public SimLog copy() {
         SimLog copy = new SimLog();
         copy.follow(this);
         return copy;
     }
 
     /** Whether this log contains the other one, and more. */
-    boolean hasMoreThan(SimLog other) {
+    public boolean hasMoreThan(SimLog other) {
         return records.size() > other.records.size() && sameAs(other.retained()) == other.records.size();
     }
 
@@ -91,7 +91,7 @@ final class SimLog {
     }
 
     /** The length of the common prefix of this log and these records. */
-    int sameAs(List<Integer> others) {
+    public int sameAs(List<Integer> others) {
         int same = 0;
         while (same < Math.min(records.size(), others.size())
                 && (same < start

@@ -1,7 +1,9 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.Event;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.sim.runtime.SimClock;
+import io.regent.controller.sim.runtime.SimProcess;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The network between simulated nodes: which of them reach each other, and what is lost on the way. */
-final class SimNetwork {
+public final class SimNetwork {
 
     static final int FIRST_PORT = 9_000;
 
@@ -42,7 +44,8 @@ final class SimNetwork {
     private record Open(int from, int to, SimLink link) {}
 
     /** A request that has reached a controller, and its response. */
-    record ReceivedRequest(SimProcess process, Event.Request request, CompletableFuture<ControllerResponse> answer) {}
+    public record ReceivedRequest(
+            SimProcess process, Event.Request request, CompletableFuture<ControllerResponse> answer) {}
 
     SimNetwork(SimClock clock) {
         this.clock = clock;
@@ -60,7 +63,7 @@ final class SimNetwork {
         return nodes.get(port - FIRST_PORT);
     }
 
-    List<ReceivedRequest> received() {
+    public List<ReceivedRequest> received() {
         return received;
     }
 

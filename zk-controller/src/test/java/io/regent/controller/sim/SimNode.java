@@ -1,19 +1,22 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.Event;
-import io.regent.controller.loop.Candidacy;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.Event;
 import io.regent.controller.loop.ControllerLoop;
-import io.regent.controller.port.PeerWatch;
-import io.regent.controller.port.Standing;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.state.Candidacy;
 import io.regent.controller.search.BrokerRules;
+import io.regent.controller.sim.runtime.SimProcess;
+import io.regent.controller.sim.zookeeper.SimSession;
+import io.regent.controller.sim.zookeeper.SimTree;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.WriteFence;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.PartitionId;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.LogDirEventZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
@@ -29,7 +32,7 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.CreateMode;
 
 /** One machine of a simulated cluster. Its process may restart many times. It runs a broker, a controller, or both. */
-final class SimNode {
+public final class SimNode {
 
     static final int SESSION_TIMEOUT_MS = 6_000;
 
@@ -77,7 +80,7 @@ final class SimNode {
     private long registeredAfterCrashIn;
 
     /** Until when a process ran that had not started from a clean shutdown. Only Regent's brokers report that. */
-    private long crashMarkUntilMs = Long.MIN_VALUE;
+    private long crashTagUntilMs = Long.MIN_VALUE;
 
     /** Changes with the addresses that the broker advertises. */
     private int addresses;
@@ -97,11 +100,11 @@ final class SimNode {
         this.role = role;
     }
 
-    int id() {
+    public int id() {
         return id;
     }
 
-    SimRole role() {
+    public SimRole role() {
         return role;
     }
 
@@ -192,41 +195,41 @@ final class SimNode {
         return session;
     }
 
-    SimBroker broker() {
+    public SimBroker broker() {
         return broker;
     }
 
     /** The controller of this node, which must be one of Regent's. */
-    ControllerLoop loop() {
+    public ControllerLoop loop() {
         return simController.orElseThrow().loop();
     }
 
-    Optional<SimController> regentController() {
+    public Optional<SimController> regentController() {
         return simController;
     }
 
     /** Whether this node runs Regent's controller. */
-    boolean runsController() {
+    public boolean runsController() {
         return simController.isPresent();
     }
 
     /** Whether this node is the active controller, as far as it knows. */
-    boolean isActiveController() {
+    public boolean isActiveController() {
         return simController.filter(mine -> mine.loop().status().active()).isPresent();
     }
 
-    SimDisk disk() {
+    public SimDisk disk() {
         return disk;
     }
 
     /** The log of this partition, unless its directory has failed or it belongs to an earlier topic. */
-    Optional<SimLog> usableLog(PartitionId partition) {
+    public Optional<SimLog> usableLog(PartitionId partition) {
         return Optional.ofNullable(disk.stored().get(partition))
                 .filter(stored -> !stored.isFailed() && world.safetyChecks().isOf(partition, stored.topicId()))
                 .map(SimDisk.Stored::log);
     }
 
-    long brokerEpoch() {
+    public long brokerEpoch() {
         return brokerEpoch.getAsLong();
     }
 
@@ -291,12 +294,12 @@ final class SimNode {
         simController = Optional.of(mine);
         session.open();
         SimProcess current = process;
-        RegistrationMark mark = disk.open();
-        crashMarkUntilMs = mark.previousEpoch() == RegistrationMark.UNCLEAN
+        RegistrationTag tag = disk.open();
+        crashTagUntilMs = tag.previousEpoch() == RegistrationTag.UNCLEAN
                 ? Long.MAX_VALUE
-                : Math.min(crashMarkUntilMs, world.clock().nowMs());
+                : Math.min(crashTagUntilMs, world.clock().nowMs());
         var unused = registrar
-                .register(registration().withMark(mark))
+                .register(registration().withTag(tag))
                 .whenComplete((epoch, failure) ->
                         current.after(0, failure == null ? () -> mine.start(registration()) : this::exit));
     }
@@ -368,7 +371,7 @@ final class SimNode {
      * Whether the broker has received a controller epoch higher than the real one, and so refuses all controllers until
      * it restarts.
      */
-    boolean ignoresControllers() {
+    public boolean ignoresControllers() {
         return broker.controllerEpoch() > world.safetyChecks().controllerEpoch();
     }
 
@@ -377,7 +380,7 @@ final class SimNode {
     }
 
     /** Whether the broker is registered with its present session. */
-    boolean isRegistered() {
+    public boolean isRegistered() {
         Optional<Long> mine = session.handle().map(handle -> handle.sessionId());
         return mine.isPresent()
                 && world.zooKeeper()
@@ -410,7 +413,7 @@ final class SimNode {
                 && standing.otherLiveBrokers().stream().anyMatch(led.isr::contains);
     }
 
-    boolean acceptsWrites(SimBroker.Replica led) {
+    public boolean acceptsWrites(SimBroker.Replica led) {
         Set<Integer> maximalIsr = Set.copyOf(led.isr.union(led.requestedIsr).toList());
         return fence.map(own -> own.allowsWrites(led.confirmation, maximalIsr)).orElse(true);
     }
@@ -421,7 +424,7 @@ final class SimNode {
     }
 
     /** Whether it has been stopping, or without a session or a process of its registration, at any time since then. */
-    boolean wasGoneSince(long sinceMs) {
+    public boolean wasGoneSince(long sinceMs) {
         boolean isUnregistered = role.isKafka()
                 && world.zooKeeper().agreed().get(registrationPath()).isEmpty();
         return stopping
@@ -430,21 +433,21 @@ final class SimNode {
                 || !world.zooKeeper().isAlive(registeredSession);
     }
 
-    boolean hasHadNoSessionSince(long sinceMs) {
+    public boolean hasHadNoSessionSince(long sinceMs) {
         return sessionEndedMs < sinceMs;
     }
 
-    boolean hadCrashMarkSince(long sinceMs) {
-        return crashMarkUntilMs >= sinceMs;
+    public boolean hadCrashTagSince(long sinceMs) {
+        return crashTagUntilMs >= sinceMs;
     }
 
     /** The transaction of the last registration. */
-    long registeredIn() {
+    public long registeredIn() {
         return registeredIn;
     }
 
     /** The transaction of the last registration by a starting broker that could not show a clean shutdown. */
-    long registeredAfterCrashIn() {
+    public long registeredAfterCrashIn() {
         return registeredAfterCrashIn;
     }
 
@@ -456,7 +459,7 @@ final class SimNode {
     void registeredBy(long sessionId, long zxid) {
         sessionEndedMs = Long.MAX_VALUE;
         registeredIn = zxid;
-        if (hasSession(sessionId) && brokerEpoch() < 0 && (role.isKafka() || crashMarkUntilMs == Long.MAX_VALUE)) {
+        if (hasSession(sessionId) && brokerEpoch() < 0 && (role.isKafka() || crashTagUntilMs == Long.MAX_VALUE)) {
             registeredAfterCrashIn = zxid;
         }
         if (registeredSession != sessionId && registeredSession != 0) {

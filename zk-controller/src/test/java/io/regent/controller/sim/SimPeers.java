@@ -1,6 +1,7 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.port.PeerWatch;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.sim.runtime.SimProcess;
 import io.regent.metadata.BrokerRegistration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The failure detector of one process. It calls the roll itself, and the simulation decides its other reports. */
-final class SimPeers implements PeerWatch {
+public final class SimPeers implements PeerWatch {
 
     /** After this time without an answer to the roll call, the next heartbeat is sent. */
     private static final long REPEAT_MS = 500;
@@ -93,7 +94,7 @@ final class SimPeers implements PeerWatch {
     }
 
     /** Whether the node is this one, or has answered a heartbeat that was sent at this time or later. */
-    boolean hasAnsweredSince(int nodeId, long sinceMs) {
+    public boolean hasAnsweredSince(int nodeId, long sinceMs) {
         return nodeId == node.id() || aliveMs.getOrDefault(nodeId, Long.MIN_VALUE) >= sinceMs;
     }
 

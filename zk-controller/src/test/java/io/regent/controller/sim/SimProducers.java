@@ -1,5 +1,6 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.sim.runtime.SimClock;
 import io.regent.metadata.PartitionId;
 import java.util.HashMap;
 import java.util.Map;

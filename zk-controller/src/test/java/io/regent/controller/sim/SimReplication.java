@@ -1,11 +1,12 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerRequests.PartitionChange;
-import io.regent.controller.event.ControllerRequests.TopicRef;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.ErrorCode;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerRequests.PartitionChange;
+import io.regent.controller.core.event.ControllerRequests.TopicRef;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.ErrorCode;
 import io.regent.controller.search.BrokerRules;
+import io.regent.controller.sim.runtime.SimProcess;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;

@@ -1,6 +1,6 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.loop.Candidacy;
+import io.regent.controller.loop.state.Candidacy;
 
 /**
  * Which software a simulated node runs, and whether it runs for controller.
@@ -8,7 +8,7 @@ import io.regent.controller.loop.Candidacy;
  * @param kind what it runs
  * @param candidacy whether it runs for controller, and is preferred
  */
-record SimRole(Kind kind, Candidacy candidacy) {
+public record SimRole(Kind kind, Candidacy candidacy) {
 
     /** Whose software a node runs. */
     enum Kind {
@@ -21,15 +21,15 @@ record SimRole(Kind kind, Candidacy candidacy) {
     /** A broker that may become the controller without being preferred. */
     static final SimRole ORDINARY = new SimRole(Kind.REGENT_BROKER, Candidacy.ORDINARY);
 
-    boolean isBroker() {
+    public boolean isBroker() {
         return kind != Kind.CONTROLLER;
     }
 
-    boolean isKafka() {
+    public boolean isKafka() {
         return kind == Kind.KAFKA_BROKER;
     }
 
-    boolean isPreferred() {
+    public boolean isPreferred() {
         return candidacy == Candidacy.PREFERRED;
     }
 }

@@ -1,6 +1,7 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.port.PeerWatch;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.sim.runtime.SimProcess;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;

@@ -2,11 +2,24 @@ package io.regent.controller.sim;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.Event;
-import io.regent.controller.loop.Candidacy;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.loop.state.Candidacy;
 import io.regent.controller.search.BrokerRules;
-import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.sim.check.BrokerSafetyChecks;
+import io.regent.controller.sim.check.ElectionChecks;
+import io.regent.controller.sim.check.MaintenanceChecks;
+import io.regent.controller.sim.check.MoveChecks;
+import io.regent.controller.sim.check.RecordChecks;
+import io.regent.controller.sim.check.SafetyChecks;
+import io.regent.controller.sim.check.ThrottleChecks;
+import io.regent.controller.sim.runtime.SimClock;
+import io.regent.controller.sim.runtime.SimProcess;
+import io.regent.controller.sim.runtime.SimTrace;
+import io.regent.controller.sim.zookeeper.SimSession;
+import io.regent.controller.sim.zookeeper.SimTree;
+import io.regent.controller.sim.zookeeper.SimZooKeeper;
+import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
@@ -30,7 +43,7 @@ import java.util.stream.Collectors;
  * A whole cluster on virtual time: several nodes over a simulated ZooKeeper and a simulated network. Everything that
  * happens follows from the seed. A violated safety check ends the simulation. Used by one thread.
  */
-final class SimWorld implements AutoCloseable {
+public final class SimWorld implements AutoCloseable {
 
     private static final long LOOK_MS = 500;
 
@@ -177,7 +190,7 @@ final class SimWorld implements AutoCloseable {
         return isHealingEnabled;
     }
 
-    MaintenanceChecks maintenanceChecks() {
+    public MaintenanceChecks maintenanceChecks() {
         return maintenanceChecks;
     }
 
@@ -196,7 +209,7 @@ final class SimWorld implements AutoCloseable {
         tool.kill();
     }
 
-    SimClock clock() {
+    public SimClock clock() {
         return clock;
     }
 
@@ -209,19 +222,19 @@ final class SimWorld implements AutoCloseable {
         return silenceTimeoutMs;
     }
 
-    SimTrace trace() {
+    public SimTrace trace() {
         return trace;
     }
 
-    SimZooKeeper zooKeeper() {
+    public SimZooKeeper zooKeeper() {
         return zooKeeper;
     }
 
-    SimNetwork network() {
+    public SimNetwork network() {
         return network;
     }
 
-    SafetyChecks safetyChecks() {
+    public SafetyChecks safetyChecks() {
         return safetyChecks;
     }
 
@@ -237,7 +250,7 @@ final class SimWorld implements AutoCloseable {
         return electionChecks;
     }
 
-    Suspicions suspicions() {
+    public Suspicions suspicions() {
         return suspicions;
     }
 
@@ -245,24 +258,24 @@ final class SimWorld implements AutoCloseable {
      * Whether an allowed unclean election may have chosen this state's leader from outside the ISR. The state shows
      * that only if the controller knows that all brokers have Kafka 3.2 or newer.
      */
-    boolean isUncleanElection(PartitionState state) {
+    public boolean isUncleanElection(PartitionState state) {
         return uncleanAllowed && (state.recovery() == LeaderRecovery.RECOVERING || hasFixedTopics());
     }
 
     /** The static {@code min.insync.replicas} of all brokers. */
-    int minIsr() {
+    public int minIsr() {
         return minIsr;
     }
 
-    OpenRequests openRequests() {
+    public OpenRequests openRequests() {
         return openRequests;
     }
 
-    StoredPlan storedPlan() {
+    public StoredPlan storedPlan() {
         return storedPlan;
     }
 
-    ThrottleChecks throttleChecks() {
+    public ThrottleChecks throttleChecks() {
         return throttleChecks;
     }
 
@@ -270,7 +283,7 @@ final class SimWorld implements AutoCloseable {
         return moveChecks;
     }
 
-    SimCounters counters() {
+    public SimCounters counters() {
         return counters;
     }
 
@@ -282,12 +295,12 @@ final class SimWorld implements AutoCloseable {
         return uncleanAllowed;
     }
 
-    SortedMap<Integer, SimNode> nodes() {
+    public SortedMap<Integer, SimNode> nodes() {
         return nodes;
     }
 
     /** The ids of the nodes that store partitions. */
-    SortedSet<Integer> brokerIds() {
+    public SortedSet<Integer> brokerIds() {
         return nodes.values().stream()
                 .filter(node -> node.role().isBroker())
                 .map(SimNode::id)
@@ -325,7 +338,7 @@ final class SimWorld implements AutoCloseable {
         return new TopicId(topicIds++, 3);
     }
 
-    void violate(String what) {
+    public void violate(String what) {
         if (violation.isEmpty()) {
             violation = what;
             trace.add("VIOLATION " + what);
@@ -497,12 +510,12 @@ final class SimWorld implements AutoCloseable {
     }
 
     /** The node whose present session holds {@code /controller}, be it Regent's or Apache Kafka's. */
-    Optional<SimNode> controllerNode() {
+    public Optional<SimNode> controllerNode() {
         return zooKeeper.agreed().get(ControllerZnode.PATH).flatMap(znode -> nodeOf(znode.owner()));
     }
 
     /** The node that is up and has this session. */
-    Optional<SimNode> nodeOf(long session) {
+    public Optional<SimNode> nodeOf(long session) {
         return nodes.values().stream()
                 .filter(node -> node.isUp() && node.hasSession(session))
                 .findFirst();
@@ -521,7 +534,7 @@ final class SimWorld implements AutoCloseable {
     }
 
     /** The active controller, if it is Regent's and is running. */
-    Optional<SimNode> activeController() {
+    public Optional<SimNode> activeController() {
         return nodes.values().stream()
                 .filter(node -> node.isRunning() && node.isActiveController())
                 .findFirst();

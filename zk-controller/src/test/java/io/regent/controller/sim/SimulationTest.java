@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
+import io.regent.controller.sim.runtime.SimTrace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.regent.controller.sim;
 
 /** What the default seeds must reach, besides each {@link PlanEvent}. */
-enum Situation {
+public enum Situation {
     REGENT_FOLLOWS_KAFKAS_TERM,
     KAFKA_FOLLOWS_REGENTS_TERM,
     ISR_WRITTEN_BY_LEADER,

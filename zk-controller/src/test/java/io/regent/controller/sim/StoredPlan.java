@@ -1,5 +1,7 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.sim.zookeeper.SimTree;
+import io.regent.controller.sim.zookeeper.SimZooKeeper;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.Move;
 import io.regent.metadata.Plan;
@@ -18,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The plan, its progress and the marks, as ZooKeeper holds them. */
-final class StoredPlan {
+public final class StoredPlan {
     private final SimWorld world;
     private final Map<Integer, Long> lastDrainedMs = new HashMap<>();
     private BrokerMarks marks = BrokerMarks.NONE;
@@ -42,41 +44,41 @@ final class StoredPlan {
         this.world = world;
     }
 
-    BrokerMarks marks() {
+    public BrokerMarks marks() {
         return marks;
     }
 
     /** Whether a controller may take this broker to be drained. */
-    boolean wasDrainedRecently(int id) {
+    public boolean wasDrainedRecently(int id) {
         return marks.isDrained(id)
                 || (lastDrainedMs.containsKey(id)
                         && world.clock().nowMs() - lastDrainedMs.get(id) < SimController.UNSEEN_MS);
     }
 
-    PlanProgress progress() {
+    public PlanProgress progress() {
         return progress;
     }
 
-    Optional<Plan> last() {
+    public Optional<Plan> last() {
         return plan;
     }
 
-    Optional<Plan> open() {
+    public Optional<Plan> open() {
         return plan.filter(each -> !progress.hasEnded(each.head()));
     }
 
     /** The plans that a controller may be executing, the newest first. */
-    List<Plan> executable() {
+    public List<Plan> executable() {
         return Stream.concat(open().stream(), replaced.reversed().stream()).toList();
     }
 
     /** Empty until a controller has begun the last plan. */
-    Optional<PlanStatus> status() {
+    public Optional<PlanStatus> status() {
         return plan.filter(each -> each.head().id().equals(progress.planId())).map(each -> progress.status());
     }
 
     /** Whether the controller has confirmed a pause or a cancel, or was elected after it. */
-    boolean isHaltKnown() {
+    public boolean isHaltKnown() {
         boolean isConfirmed = !isResumeUnseen
                 && status().filter(status -> status.phase() != PlanStatus.Phase.RUNNING)
                         .isPresent();

@@ -1,6 +1,9 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.port.PeerWatch;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.sim.runtime.SimClock;
+import io.regent.controller.sim.zookeeper.SimTree;
+import io.regent.controller.sim.zookeeper.SimZooKeeper;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import java.util.ArrayList;
@@ -12,7 +15,7 @@ import java.util.stream.Stream;
  * Records when there were grounds to suspect a node: the report of a failure detector, the znode of a witness, or a
  * removed registration. No verdict can be older than its grounds.
  */
-final class Suspicions {
+public final class Suspicions {
 
     private final SimClock clock;
     private final List<Ground> grounds = new ArrayList<>();
@@ -86,11 +89,11 @@ final class Suspicions {
     }
 
     /** The earliest time of a verdict on which this controller may be acting; empty if it has no grounds for one. */
-    OptionalLong earliestVerdictMs(SimController controller, int suspect) {
+    public OptionalLong earliestVerdictMs(SimController controller, int suspect) {
         return groundsOf(controller, suspect).mapToLong(ground -> ground.fromMs).min();
     }
 
-    boolean isDeathProven(SimController controller, int suspect) {
+    public boolean isDeathProven(SimController controller, int suspect) {
         return groundsOf(controller, suspect).anyMatch(ground -> ground.provesDeath);
     }
 

@@ -2,7 +2,7 @@ package io.regent.zk.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.zk.registry.EntityConfigs;
+import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

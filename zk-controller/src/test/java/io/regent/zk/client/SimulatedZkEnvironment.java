@@ -1,10 +1,10 @@
 package io.regent.zk.client;
 
-import io.regent.controller.sim.SimClock;
-import io.regent.controller.sim.SimProcess;
-import io.regent.controller.sim.SimSession;
-import io.regent.controller.sim.SimZooKeeper;
-import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.sim.runtime.SimClock;
+import io.regent.controller.sim.runtime.SimProcess;
+import io.regent.controller.sim.zookeeper.SimSession;
+import io.regent.controller.sim.zookeeper.SimZooKeeper;
+import io.regent.controller.zk.shared.ClusterZnodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,8 +3,8 @@ package io.regent.zk.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.controller.decision.Write;
-import io.regent.controller.decision.WriteLimits;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.core.decision.WriteLimits;
 import io.regent.testing.ProjectFiles;
 import io.regent.zk.server.InProcessServer;
 import io.regent.zk.server.ZkServerSecurity;

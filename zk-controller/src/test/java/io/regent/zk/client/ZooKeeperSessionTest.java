@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.zk.registry.ClusterZnodes;
-import io.regent.controller.zk.registry.EntityConfigs;
+import io.regent.controller.zk.shared.ClusterZnodes;
+import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.znode.ConfigZnode;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.StoredPasswords;
-import io.regent.broker.group.GroupSettings;
+import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.plugin.Policies;
 import io.regent.metadata.znode.ConfigZnode;

@@ -1,8 +1,8 @@
 package io.regent.broker.api.config;
 
 import io.regent.broker.log.manager.LogManagerSettings;
-import io.regent.controller.event.ErrorCode;
-import io.regent.controller.event.Outcome;
+import io.regent.controller.core.event.ErrorCode;
+import io.regent.controller.core.event.Outcome;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.regent.broker.api.controller;
 
-import io.regent.controller.event.ErrorCode;
-import io.regent.controller.event.Outcome;
+import io.regent.controller.core.event.ErrorCode;
+import io.regent.controller.core.event.Outcome;
 import io.regent.metadata.TopicId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,14 +1,14 @@
 package io.regent.broker.api.controller;
 
 import io.regent.broker.plugin.Policies;
-import io.regent.controller.event.ControllerRequests.CreateTopics;
-import io.regent.controller.event.ControllerRequests.NewTopic;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.ControllerResponse.CreatedTopic;
-import io.regent.controller.event.ControllerResponse.TopicsCreated;
-import io.regent.controller.event.ErrorCode;
-import io.regent.controller.event.Event;
-import io.regent.controller.event.Outcome;
+import io.regent.controller.core.event.ControllerRequests.CreateTopics;
+import io.regent.controller.core.event.ControllerRequests.NewTopic;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.ControllerResponse.CreatedTopic;
+import io.regent.controller.core.event.ControllerResponse.TopicsCreated;
+import io.regent.controller.core.event.ErrorCode;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.Outcome;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.regent.broker.api.controller;
 
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.Event;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.Event;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.NotControllerException;

@@ -2,10 +2,10 @@ package io.regent.broker.api.topic;
 
 import io.regent.broker.api.controller.ControllerTypes;
 import io.regent.broker.api.controller.LocalController;
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.ErrorCode;
-import io.regent.controller.event.Outcome;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.ErrorCode;
+import io.regent.controller.core.event.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

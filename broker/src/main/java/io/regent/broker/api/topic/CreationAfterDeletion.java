@@ -1,11 +1,11 @@
 package io.regent.broker.api.topic;
 
 import io.regent.broker.api.controller.LocalController;
-import io.regent.controller.event.ControllerRequests.CreateTopics;
-import io.regent.controller.event.ControllerRequests.NewTopic;
-import io.regent.controller.event.ControllerResponse.CreatedTopic;
-import io.regent.controller.event.ControllerResponse.TopicsCreated;
-import io.regent.controller.event.ErrorCode;
+import io.regent.controller.core.event.ControllerRequests.CreateTopics;
+import io.regent.controller.core.event.ControllerRequests.NewTopic;
+import io.regent.controller.core.event.ControllerResponse.CreatedTopic;
+import io.regent.controller.core.event.ControllerResponse.TopicsCreated;
+import io.regent.controller.core.event.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -6,7 +6,7 @@ import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
-import io.regent.controller.event.ErrorCode;
+import io.regent.controller.core.event.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

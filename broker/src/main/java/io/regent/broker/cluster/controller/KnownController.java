@@ -1,12 +1,12 @@
 package io.regent.broker.cluster.controller;
 
 import io.regent.broker.cluster.insight.BrokerInsight;
-import io.regent.controller.MinIsr;
-import io.regent.controller.fitness.Finding;
+import io.regent.controller.core.leadership.MinIsr;
+import io.regent.controller.election.fitness.Finding;
 import io.regent.controller.loop.ControllerNode;
-import io.regent.controller.loop.NoticedDeath;
-import io.regent.controller.loop.PastTerm;
-import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.loop.status.NoticedDeath;
+import io.regent.controller.loop.status.PastTerm;
+import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.List;
 import java.util.Map;

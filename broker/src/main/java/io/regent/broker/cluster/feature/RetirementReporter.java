@@ -2,7 +2,6 @@ package io.regent.broker.cluster.feature;
 
 import io.regent.broker.group.GroupRetirement;
 import io.regent.broker.group.LocalGroupCoordinator;
-import io.regent.controller.zk.registry.RetirementReports;
 import io.regent.metadata.Feature;
 import io.regent.zk.client.ZkSession;
 import java.util.Optional;

@@ -4,16 +4,16 @@ import com.google.common.collect.Maps;
 import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.cluster.InitialState;
 import io.regent.broker.cluster.StartupCalls;
+import io.regent.broker.cluster.VersionedConfig;
+import io.regent.broker.cluster.VersionedConfigReader;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.StoredPasswords;
-import io.regent.broker.group.GroupSettings;
+import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.quota.ClientQuotas;
-import io.regent.controller.zk.registry.EntityConfigs;
-import io.regent.controller.zk.registry.VersionedConfig;
-import io.regent.controller.zk.registry.VersionedConfigReader;
+import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.HashMap;
 import java.util.List;
@@ -128,7 +128,7 @@ public final class ConfigFeeds {
     }
 
     /** Follows the settings of all announced topics. The supplier may be called by any thread. */
-    public Supplier<TopicSettings> allTopicSettings(MetadataCache metadata, DynamicConfig config) {
+    public Supplier<TopicSettingsSnapshot> allTopicSettings(MetadataCache metadata, DynamicConfig config) {
         TopicSettingsMirror mirror = new TopicSettingsMirror(metadata, reader, executor);
         config.addListener(
                 now -> mirror.setDefaultMinIsr(now.effective().getInt(ServerLogConfigs.MIN_IN_SYNC_REPLICAS_CONFIG)));

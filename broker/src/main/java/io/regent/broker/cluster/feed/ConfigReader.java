@@ -1,7 +1,7 @@
 package io.regent.broker.cluster.feed;
 
-import io.regent.controller.zk.registry.VersionedConfig;
-import io.regent.controller.zk.registry.VersionedConfigReader;
+import io.regent.broker.cluster.VersionedConfig;
+import io.regent.broker.cluster.VersionedConfigReader;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.regent.broker.cluster.feed;
 
-import io.regent.controller.zk.registry.VersionedConfig;
+import io.regent.broker.cluster.VersionedConfig;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.Collection;

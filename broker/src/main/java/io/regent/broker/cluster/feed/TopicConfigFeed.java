@@ -1,8 +1,8 @@
 package io.regent.broker.cluster.feed;
 
+import io.regent.broker.cluster.VersionedConfig;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.NewLogOverrides;
-import io.regent.controller.zk.registry.VersionedConfig;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.zk.client.ZkUnreachableException;
 import java.util.Map;

@@ -30,7 +30,8 @@ final class TopicSettingsMirror implements EntityConfigCache.Listener, MetadataC
 
     // Guarded by this.
     private PMap<String, Map<String, String>> overrides = HashTreePMap.empty();
-    private TopicSettings current = new TopicSettings(overrides, ServerLogConfigs.MIN_IN_SYNC_REPLICAS_DEFAULT);
+    private TopicSettingsSnapshot current =
+            new TopicSettingsSnapshot(overrides, ServerLogConfigs.MIN_IN_SYNC_REPLICAS_DEFAULT);
 
     /** @param executor runs its tasks one after the other, and completes the futures of {@code reader} */
     TopicSettingsMirror(MetadataCache metadata, ConfigReader reader, Executor executor) {
@@ -44,12 +45,12 @@ final class TopicSettingsMirror implements EntityConfigCache.Listener, MetadataC
     }
 
     /** Returns the same instance until a setting changes. */
-    synchronized TopicSettings current() {
+    synchronized TopicSettingsSnapshot current() {
         return current;
     }
 
     synchronized void setDefaultMinIsr(int minIsr) {
-        current = new TopicSettings(overrides, minIsr);
+        current = new TopicSettingsSnapshot(overrides, minIsr);
     }
 
     /** The creation of a topic causes no change notification, so new topics are found in the metadata. */
@@ -96,7 +97,7 @@ final class TopicSettingsMirror implements EntityConfigCache.Listener, MetadataC
     private void publish(PMap<String, Map<String, String>> next) {
         if (next != overrides) {
             overrides = next;
-            current = new TopicSettings(next, current.defaultMinIsr());
+            current = new TopicSettingsSnapshot(next, current.defaultMinIsr());
         }
     }
 }

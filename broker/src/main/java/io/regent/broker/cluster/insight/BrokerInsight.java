@@ -1,12 +1,12 @@
 package io.regent.broker.cluster.insight;
 
 import io.regent.broker.api.routing.HealthReport;
-import io.regent.broker.cluster.feed.TopicSettings;
+import io.regent.broker.cluster.feed.TopicSettingsSnapshot;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.loop.NoticedDeath;
-import io.regent.controller.loop.PastTerm;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.loop.status.NoticedDeath;
+import io.regent.controller.loop.status.PastTerm;
 import io.regent.metadata.ForeignRate;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.List;
@@ -55,7 +55,7 @@ public record BrokerInsight(
         Supplier<CompletableFuture<Optional<OperationsState>>> operations,
         Supplier<CompletableFuture<List<ForeignRate>>> lowerRates,
         Supplier<OptionalLong> zooKeeperUnreachableSinceMs,
-        Supplier<TopicSettings> topicSettings,
+        Supplier<TopicSettingsSnapshot> topicSettings,
         BrokerAccess brokers) {
 
     /** What this node knows of the controller. */

@@ -3,7 +3,7 @@ package io.regent.broker.cluster.insight;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.protocol.RawRequest;
-import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.regent.broker.cluster.insight;
 
 import io.regent.broker.cluster.ClusterConnection;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.ForeignRate;
 import java.util.List;
 import java.util.Optional;

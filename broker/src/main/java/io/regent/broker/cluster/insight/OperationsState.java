@@ -1,6 +1,6 @@
 package io.regent.broker.cluster.insight;
 
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.HealingReport;
 import io.regent.metadata.PlanHead;

@@ -7,7 +7,7 @@ import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
-import io.regent.controller.transport.LogDirsFormat;
+import io.regent.controller.link.transport.LogDirsFormat;
 import io.regent.metadata.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.regent.broker.ListenerConfig;
 import io.regent.broker.StartupException;
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.broker.log.manager.LogManager;
-import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.Feature;

@@ -1,7 +1,7 @@
 package io.regent.broker.cluster.store;
 
 import io.regent.broker.api.group.ZooKeeperOffsets;
-import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.zk.client.RetriedCall;
 import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;

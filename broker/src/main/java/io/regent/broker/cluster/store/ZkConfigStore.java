@@ -1,7 +1,7 @@
 package io.regent.broker.cluster.store;
 
 import io.regent.broker.config.ConfigStore;
-import io.regent.controller.zk.registry.EntityConfigs;
+import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.zk.client.ZkUnreachableException;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.regent.broker.network.decode;
 
-import io.regent.broker.group.Kafka4Schemas;
+import io.regent.broker.group.convert.Kafka4Schemas;
 import io.regent.broker.protocol.Kafka4Api;
 import java.nio.ByteBuffer;
 import java.util.Map;

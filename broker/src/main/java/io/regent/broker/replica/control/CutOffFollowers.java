@@ -2,7 +2,7 @@ package io.regent.broker.replica.control;
 
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
-import io.regent.controller.port.UnreliablePeers;
+import io.regent.controller.loop.port.UnreliablePeers;
 import java.util.Set;
 import java.util.function.Consumer;
 

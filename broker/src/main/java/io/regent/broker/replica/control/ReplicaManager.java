@@ -23,7 +23,7 @@ import io.regent.broker.replica.serving.OffsetQueries;
 import io.regent.broker.replica.serving.PreferredReadReplica;
 import io.regent.broker.replica.serving.RecordDeletion;
 import io.regent.common.MonotonicTime;
-import io.regent.controller.port.UnreliablePeers;
+import io.regent.controller.loop.port.UnreliablePeers;
 import io.regent.metadata.LeaderConfirmation;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.regent.broker.api.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerRequests;
 import io.regent.metadata.Replicas;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

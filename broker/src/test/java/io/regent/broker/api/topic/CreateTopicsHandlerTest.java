@@ -3,8 +3,8 @@ package io.regent.broker.api.topic;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.api.controller.LocalController;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.Event;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.Event;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.NotControllerException;

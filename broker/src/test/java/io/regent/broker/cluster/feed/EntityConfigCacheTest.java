@@ -2,7 +2,7 @@ package io.regent.broker.cluster.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.zk.registry.VersionedConfig;
+import io.regent.broker.cluster.VersionedConfig;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.ArrayDeque;
 import java.util.Collection;

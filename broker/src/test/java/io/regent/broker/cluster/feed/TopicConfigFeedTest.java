@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.cluster.VersionedConfig;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
 import io.regent.broker.replica.TopicTraffic;
-import io.regent.controller.zk.registry.VersionedConfig;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.zk.client.ZkUnreachableException;
 import java.nio.file.Path;

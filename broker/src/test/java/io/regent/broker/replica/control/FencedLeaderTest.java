@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.replica.Partition;
-import io.regent.controller.port.Standing;
-import io.regent.controller.port.Standing.ControllerKind;
+import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.Standing.ControllerKind;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

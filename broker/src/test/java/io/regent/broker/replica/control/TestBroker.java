@@ -16,7 +16,7 @@ import io.regent.broker.replica.ReplicationThrottle;
 import io.regent.broker.replica.ReplicationThrottles;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.common.MonotonicTime;
-import io.regent.controller.port.UnreliablePeers;
+import io.regent.controller.loop.port.UnreliablePeers;
 import io.regent.controller.zk.registry.WriteFence;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.convert.TopicSnapshot;
 import java.util.Optional;
 import org.apache.kafka.server.authorizer.Authorizer;
 

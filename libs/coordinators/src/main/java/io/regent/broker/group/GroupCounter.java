@@ -1,6 +1,7 @@
 package io.regent.broker.group;
 
 import com.google.common.collect.ImmutableMultiset;
+import io.regent.broker.group.metrics.GroupMetrics;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
 import java.util.List;
 import java.util.function.Consumer;

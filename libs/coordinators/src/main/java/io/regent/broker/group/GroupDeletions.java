@@ -1,5 +1,6 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.convert.Relocated;
 import io.regent.kafka4.common.Uuid;
 import io.regent.kafka4.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import io.regent.kafka4.common.message.OffsetDeleteRequestData;

@@ -1,5 +1,6 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.metrics.RuntimeMetrics;
 import io.regent.broker.log.PartitionLog;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;

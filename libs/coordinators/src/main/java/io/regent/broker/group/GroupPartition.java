@@ -1,5 +1,10 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.convert.TopicsImage;
+import io.regent.broker.group.metrics.GroupMetrics;
+import io.regent.broker.group.metrics.RuntimeMetrics;
+import io.regent.broker.group.settings.GroupSettings;
 import io.regent.kafka4.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import io.regent.kafka4.common.message.OffsetDeleteRequestData;
 import io.regent.kafka4.common.message.OffsetDeleteResponseData;

@@ -1,5 +1,6 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.standby.CompactedLog;

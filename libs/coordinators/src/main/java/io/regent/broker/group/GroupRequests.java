@@ -1,5 +1,8 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.convert.ClassicMessages;
+import io.regent.broker.group.convert.GroupErrors;
+import io.regent.broker.group.convert.Relocated;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;

@@ -1,5 +1,7 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.convert.TopicSnapshot;
+import io.regent.broker.group.convert.TopicsImage;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorMetadataDelta;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorMetadataImage;
 import java.util.HashMap;

@@ -1,5 +1,9 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.convert.ClassicMessages;
+import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.convert.TopicSnapshot;
+import io.regent.broker.group.metrics.ShardMetrics;
 import io.regent.kafka4.common.utils.internals.LogContext;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorExecutorImpl;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;

@@ -1,5 +1,7 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.convert.GroupErrors;
+import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.log.PartitionLog;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;

@@ -1,5 +1,6 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.common.Printable;
 import io.regent.kafka4.common.errors.ApiException;

@@ -1,6 +1,7 @@
 package io.regent.broker.group;
 
 import com.google.common.base.Ascii;
+import io.regent.broker.group.convert.GroupErrors;
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.kafka4.common.errors.ApiException;
 import io.regent.kafka4.common.protocol.Errors;

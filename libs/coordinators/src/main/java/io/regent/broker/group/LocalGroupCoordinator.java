@@ -1,6 +1,10 @@
 package io.regent.broker.group;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import io.regent.broker.group.metrics.GroupMetrics;
+import io.regent.broker.group.metrics.RuntimeMetrics;
+import io.regent.broker.group.settings.GroupKeys;
+import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.standby.StandbyLogs;
 import io.regent.broker.standby.TakeoverWaits;
 import io.regent.metadata.Feature;

@@ -1,5 +1,6 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.convert.Relocated;
 import io.regent.kafka4.common.Endpoint;
 import io.regent.kafka4.common.acl.AclBinding;
 import io.regent.kafka4.common.acl.AclBindingFilter;

@@ -1,6 +1,6 @@
 /**
  * The coordinator of classic, consumer and streams groups. It runs Kafka 4's state machine, also called the shard, over
- * the logs of {@code __consumer_offsets}. No other package uses Kafka 4's relocated classes.
+ * the logs of {@code __consumer_offsets}. Only this package and those below it use Kafka 4's relocated classes.
  *
  * <p>Begin with {@code LocalGroupCoordinator}, which has a {@code GroupPartition} for each partition that this broker
  * leads. Requests arrive through {@code GroupRequests}, {@code Heartbeats} and {@code GroupDescriptions}, and

@@ -2,6 +2,7 @@ package io.regent.broker.group;
 
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
+import io.regent.broker.group.convert.TopicSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.regent.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.yammer.metrics.core.MetricsRegistry;
+import io.regent.broker.group.metrics.GroupMetrics;
 import io.regent.kafka4.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.common.metrics.Metrics;
 import org.junit.jupiter.api.Test;

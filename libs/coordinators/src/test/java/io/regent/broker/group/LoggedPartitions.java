@@ -1,5 +1,7 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.settings.GroupKeys;
+import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;

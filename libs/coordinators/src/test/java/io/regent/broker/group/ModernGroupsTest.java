@@ -6,6 +6,8 @@ import static io.regent.broker.group.SteppedGroups.now;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
+import io.regent.broker.group.convert.GroupErrors;
+import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.log.LogScan;
 import io.regent.kafka4.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;

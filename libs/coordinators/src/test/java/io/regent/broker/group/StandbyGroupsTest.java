@@ -3,6 +3,7 @@ package io.regent.broker.group;
 import static io.regent.broker.group.SteppedGroups.now;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.standby.StandbyFixture;
 import io.regent.broker.standby.StandbyLogs;
 import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;

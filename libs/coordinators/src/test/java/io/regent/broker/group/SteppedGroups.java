@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import com.yammer.metrics.core.MetricsRegistry;
+import io.regent.broker.group.convert.GroupErrors;
+import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.metrics.GroupMetrics;
+import io.regent.broker.group.metrics.RuntimeMetrics;
+import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.PartitionLog;
 import io.regent.kafka4.common.message.JoinGroupRequestData;
@@ -59,15 +64,15 @@ import org.apache.kafka.server.util.timer.TimerTask;
  * The groups of one partition on a real log, run by the test's thread. The test decides when writes are replicated,
  * when time passes and when the clean-up runs. Requests return the error that a client gets.
  */
-final class SteppedGroups implements AutoCloseable {
+public final class SteppedGroups implements AutoCloseable {
     static final TopicPartition ID = new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, 0);
     static final String TOPIC = "events";
     static final long RETENTION_MS = 60_000;
     static final int COMMIT_TIMEOUT_MS = 4_321;
     private static final long CLEAN_UP_MS = 12_345;
 
-    final FakeTime time = new FakeTime(1_700_000_000_000L);
-    final Metrics metrics = new Metrics(time);
+    public final FakeTime time = new FakeTime(1_700_000_000_000L);
+    public final Metrics metrics = new Metrics(time);
     final LoggedPartitions partitions;
     final FakeTopics topics = new FakeTopics();
     final GroupMemory.Budget budget = new GroupMemory.Budget(1_000_000, new AtomicLong());
@@ -78,15 +83,15 @@ final class SteppedGroups implements AutoCloseable {
     private int epoch;
     private boolean eventsWait;
 
-    SteppedGroups(Path dir) {
+    public SteppedGroups(Path dir) {
         this(dir, Map.of());
     }
 
-    SteppedGroups(Path dir, Map<String, String> logSettings) {
+    public SteppedGroups(Path dir, Map<String, String> logSettings) {
         this(dir, logSettings, Map.of());
     }
 
-    SteppedGroups(Path dir, Map<String, String> logSettings, Map<String, String> brokerSettings) {
+    public SteppedGroups(Path dir, Map<String, String> logSettings, Map<String, String> brokerSettings) {
         partitions = new LoggedPartitions(dir, logSettings);
         partitions.replicating = false;
         Map<String, String> settings = new HashMap<>(Map.of(
@@ -162,7 +167,7 @@ final class SteppedGroups implements AutoCloseable {
                 .append(List.of(records), (short) 1);
     }
 
-    void replicate() {
+    public void replicate() {
         partitions.replicate(ID);
     }
 
@@ -194,11 +199,11 @@ final class SteppedGroups implements AutoCloseable {
         return due.size();
     }
 
-    CompletableFuture<Errors> commit(String group, int partition, long offset) {
+    public CompletableFuture<Errors> commit(String group, int partition, long offset) {
         return commit(group, IntStream.of(partition), offset);
     }
 
-    CompletableFuture<Errors> commit(String group, IntStream indexes, long offset) {
+    public CompletableFuture<Errors> commit(String group, IntStream indexes, long offset) {
         var request = new OffsetCommitRequestData()
                 .setGroupId(group)
                 .setTopics(List.of(new OffsetCommitRequestTopic()

@@ -36,7 +36,7 @@ public final class Curators {
         CuratorFramework client = CuratorFrameworkFactory.builder()
                 .connectString(connectString)
                 .zookeeperFactory((connect, sessionMs, watcher, readOnly) -> {
-                    Servers servers = new Servers(connect, sessionMs, Optional.empty());
+                    ServerRotation servers = new ServerRotation(connect, sessionMs, Optional.empty());
                     MovingClient zooKeeper = new MovingClient(
                             connect,
                             sessionMs,

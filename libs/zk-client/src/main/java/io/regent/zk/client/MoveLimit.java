@@ -1,7 +1,7 @@
 package io.regent.zk.client;
 
 import io.regent.common.AttemptLimit;
-import io.regent.zk.client.Servers.Connection;
+import io.regent.zk.client.ServerRotation.Connection;
 import java.util.Optional;
 
 /**

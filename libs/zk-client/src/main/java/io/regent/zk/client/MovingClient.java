@@ -25,7 +25,7 @@ class MovingClient extends ZooKeeper {
             Watcher watcher,
             long sessionId,
             byte[] password,
-            Servers servers,
+            ServerRotation servers,
             ClientConfig config)
             throws IOException {
         super(connect, sessionTimeoutMs, watcher, sessionId, password, false, servers, config);
@@ -42,7 +42,7 @@ class MovingClient extends ZooKeeper {
         }
     }
 
-    final Servers servers() {
-        return (Servers) hostProvider;
+    final ServerRotation servers() {
+        return (ServerRotation) hostProvider;
     }
 }

@@ -1,7 +1,7 @@
 package io.regent.zk.client;
 
 import io.regent.common.AttemptLimit;
-import io.regent.zk.client.Servers.Connection;
+import io.regent.zk.client.ServerRotation.Connection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
@@ -55,7 +55,7 @@ final class ServerMonitor implements Runnable {
     private static final int LONG_WAIT_TICKS = 10;
 
     private final ZooKeeper client;
-    private final Servers servers;
+    private final ServerRotation servers;
     private final ZkSecurity security;
     private final boolean leavesEstablished;
     private final MoveLimit moves = new MoveLimit();
@@ -75,7 +75,7 @@ final class ServerMonitor implements Runnable {
     private boolean heartbeatInFlight;
 
     /** @param leavesEstablished false to give up only attempts to connect, so that no call fails because of a move */
-    ServerMonitor(ZooKeeper client, Servers servers, ZkSecurity security, boolean leavesEstablished) {
+    ServerMonitor(ZooKeeper client, ServerRotation servers, ZkSecurity security, boolean leavesEstablished) {
         this.client = client;
         this.servers = servers;
         this.security = security;
@@ -194,7 +194,7 @@ final class ServerMonitor implements Runnable {
         if (reason.isPresent() && moves.tryLeave(connection, Time.SYSTEM.hiResClockMs())) {
             LOG.warn(
                     "ZooKeeper server {} {}; moving session 0x{} to another server",
-                    Servers.describe(server),
+                    ServerRotation.describe(server),
                     reason.get(),
                     Long.toHexString(client.getSessionId()));
             servers.leave(connection);

@@ -22,7 +22,7 @@ final class SessionClient extends MovingClient {
      * @param sessionId {@link #NEW_SESSION}, with {@link #NO_PASSWORD}, or the session id of an earlier client
      * @throws IOException when no socket can be created
      */
-    SessionClient(ZkSettings settings, Watcher watcher, long sessionId, byte[] password, Servers servers)
+    SessionClient(ZkSettings settings, Watcher watcher, long sessionId, byte[] password, ServerRotation servers)
             throws IOException {
         super(
                 settings.connect(),

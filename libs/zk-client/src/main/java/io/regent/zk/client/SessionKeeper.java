@@ -107,7 +107,7 @@ final class SessionKeeper {
         private boolean loginFailed;
 
         Client(long sessionId, byte[] password) throws IOException {
-            Servers servers = new Servers(settings.connect(), settings.sessionTimeoutMs(), avoided);
+            ServerRotation servers = new ServerRotation(settings.connect(), settings.sessionTimeoutMs(), avoided);
             zooKeeper = new SessionClient(settings, this, sessionId, password, servers);
         }
 

@@ -330,8 +330,8 @@ final class ZooKeeperHandle implements ZkHandle {
      * (ZOOKEEPER-2886).
      */
     private void leaveConnection() {
-        Servers servers = zooKeeper.servers();
-        servers.current().filter(Servers.Connection::established).ifPresent(connection -> {
+        ServerRotation servers = zooKeeper.servers();
+        servers.current().filter(ServerRotation.Connection::established).ifPresent(connection -> {
             LOG.warn("Another ZooKeeper server has claimed session 0x{}; reconnecting", Long.toHexString(sessionId()));
             servers.leave(connection);
         });

@@ -40,11 +40,11 @@ public final class LossyProxy implements AutoCloseable {
         daemon(this::accept);
     }
 
-    String connectString() {
+    public String connectString() {
         return connectString(listening.getLocalPort());
     }
 
-    static String connectString(int port) {
+    public static String connectString(int port) {
         return "127.0.0.1:" + port;
     }
 

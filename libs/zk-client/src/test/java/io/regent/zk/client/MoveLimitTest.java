@@ -2,7 +2,7 @@ package io.regent.zk.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.zk.client.Servers.Connection;
+import io.regent.zk.client.ServerRotation.Connection;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 

@@ -74,7 +74,7 @@ public final class ZkFixture implements AutoCloseable {
     }
 
     /** A fixture on a server that no other one uses. */
-    static ZkFixture withOwnServer() throws Exception {
+    public static ZkFixture withOwnServer() throws Exception {
         return new ZkFixture(startServer());
     }
 
@@ -97,7 +97,7 @@ public final class ZkFixture implements AutoCloseable {
     }
 
     /** Stops ZooKeeper, until {@link #restart}. */
-    void stopServer() throws IOException {
+    public void stopServer() throws IOException {
         server.stop();
     }
 
@@ -129,15 +129,15 @@ public final class ZkFixture implements AutoCloseable {
         return session(name, proxy, LONG_TIMEOUT_MS);
     }
 
-    ZooKeeperSession session(String name, LossyProxy proxy, int timeoutMs) {
+    public ZooKeeperSession session(String name, LossyProxy proxy, int timeoutMs) {
         return session(name, inChroot(proxy.connectString()), timeoutMs);
     }
 
-    ZooKeeperSession session(String name, String connect) {
+    public ZooKeeperSession session(String name, String connect) {
         return session(name, connect, LONG_TIMEOUT_MS);
     }
 
-    ZooKeeperSession session(String name, String connect, int timeoutMs) {
+    public ZooKeeperSession session(String name, String connect, int timeoutMs) {
         ZooKeeperSession session = own(new ZooKeeperSession(
                 new ZkSettings(connect, timeoutMs, 10_000, ZkSettings.DEFAULT_MAX_IN_FLIGHT), name));
         session.connect();

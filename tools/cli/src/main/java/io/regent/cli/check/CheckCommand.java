@@ -2,7 +2,7 @@ package io.regent.cli.check;
 
 import io.regent.cli.common.BrokerArguments;
 import io.regent.common.Printable;
-import io.regent.controller.fitness.Finding.Level;
+import io.regent.controller.election.fitness.Finding.Level;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

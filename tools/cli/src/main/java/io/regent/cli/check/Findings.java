@@ -2,8 +2,8 @@ package io.regent.cli.check;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.config.ListenerKey;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.fitness.Finding.Level;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.regent.cli.check;
 
 import io.regent.cli.node.EnsembleTimes;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.fitness.Finding.Level;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.regent.cli.check;
 
 import io.regent.broker.log.LogDirNames;
 import io.regent.broker.log.directory.DirectoryIdentity;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.fitness.Finding.Level;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

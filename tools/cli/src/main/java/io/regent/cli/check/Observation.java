@@ -1,7 +1,7 @@
 package io.regent.cli.check;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.controller.fitness.BrokerSurvey;
+import io.regent.controller.election.fitness.BrokerSurvey;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.regent.cli.check;
 
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.fitness.Finding.Level;
-import io.regent.controller.fitness.Right;
-import io.regent.controller.transport.BrokerTransport;
-import io.regent.controller.transport.Connector;
-import io.regent.controller.transport.RightsProbe;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.controller.election.fitness.Right;
+import io.regent.controller.link.transport.BrokerTransport;
+import io.regent.controller.link.transport.Connector;
+import io.regent.controller.link.transport.RightsProbe;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.TopicImage;

@@ -1,9 +1,9 @@
 package io.regent.cli.check;
 
 import io.regent.broker.config.AuthorizerKeys;
-import io.regent.controller.fitness.BrokerSurvey;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.fitness.Finding.Level;
+import io.regent.controller.election.fitness.BrokerSurvey;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,12 @@
 package io.regent.cli.check;
 
-import io.regent.controller.Controller;
-import io.regent.controller.decision.Decision;
-import io.regent.controller.decision.Reason;
-import io.regent.controller.decision.Write;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.fitness.Finding.Level;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.Controller;
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.Reason;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.controller.loop.port.StoreEvent;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.ProtocolLevel;

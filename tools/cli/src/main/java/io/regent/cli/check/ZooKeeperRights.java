@@ -2,9 +2,9 @@ package io.regent.cli.check;
 
 import com.google.common.base.Throwables;
 import io.regent.broker.cluster.StartupCalls;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.fitness.Finding.Level;
-import io.regent.controller.zk.registry.ClusterZnodes;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;

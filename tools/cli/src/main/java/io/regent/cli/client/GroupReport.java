@@ -2,9 +2,9 @@ package io.regent.cli.client;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
-import io.regent.broker.group.GroupOutline;
-import io.regent.broker.group.GroupOutline.Assignment;
-import io.regent.broker.group.GroupOutline.Member;
+import io.regent.broker.group.outline.GroupOutline;
+import io.regent.broker.group.outline.GroupOutline.Assignment;
+import io.regent.broker.group.outline.GroupOutline.Member;
 import io.regent.cli.common.TextTable;
 import io.regent.cli.common.Units;
 import java.util.Collection;

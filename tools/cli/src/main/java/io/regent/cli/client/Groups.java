@@ -2,8 +2,8 @@ package io.regent.cli.client;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import io.regent.broker.group.CoordinatorClient;
-import io.regent.broker.group.GroupOutline;
+import io.regent.broker.group.outline.CoordinatorClient;
+import io.regent.broker.group.outline.GroupOutline;
 import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Units;
 import io.regent.cli.node.BrokerProbe;

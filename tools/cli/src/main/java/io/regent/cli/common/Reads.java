@@ -1,7 +1,7 @@
 package io.regent.cli.common;
 
 import io.regent.broker.cluster.StartupCalls;
-import io.regent.controller.decision.WriteLimits;
+import io.regent.controller.core.decision.WriteLimits;
 import io.regent.zk.client.ReadOnlySession;
 import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkSettings;

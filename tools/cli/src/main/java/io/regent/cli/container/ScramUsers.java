@@ -4,7 +4,7 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.cluster.ClusterConnection;
 import io.regent.cli.common.CommandFailure;
 import io.regent.common.ScramCredentials;
-import io.regent.controller.zk.registry.EntityConfigs;
+import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.znode.ConfigZnode;
 import java.util.HashMap;
 import java.util.Map;

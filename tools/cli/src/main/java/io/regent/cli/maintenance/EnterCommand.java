@@ -9,7 +9,7 @@ import io.regent.cli.operations.OperatedCluster;
 import io.regent.cli.operations.Output;
 import io.regent.cli.operations.Polling;
 import io.regent.cli.operations.ProgressLine;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;

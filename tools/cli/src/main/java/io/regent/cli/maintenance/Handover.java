@@ -1,6 +1,6 @@
 package io.regent.cli.maintenance;
 
-import io.regent.controller.RestartCheck;
+import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import java.util.List;

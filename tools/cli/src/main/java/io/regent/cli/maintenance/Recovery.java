@@ -2,7 +2,7 @@ package io.regent.cli.maintenance;
 
 import io.regent.cli.common.Units;
 import io.regent.cli.operations.Output;
-import io.regent.controller.RestartCheck;
+import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;

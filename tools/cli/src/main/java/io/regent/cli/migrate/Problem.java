@@ -1,8 +1,8 @@
 package io.regent.cli.migrate;
 
 import io.regent.cli.check.Findings;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.fitness.Finding.Level;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
 import java.util.Collection;
 import java.util.Locale;
 

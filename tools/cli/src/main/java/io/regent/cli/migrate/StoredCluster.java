@@ -74,7 +74,7 @@ record StoredCluster(
             Replicas isr = topic.state(number).isr().filter(replicas::contains);
             if (isr.isEmpty()) {
                 report.add(Problem.PARTITION_WITHOUT_STATE, partition);
-            } else if (!topic.state(number).hasLeader() && isr.stream().anyMatch(image::hasCrashMark)) {
+            } else if (!topic.state(number).hasLeader() && isr.stream().anyMatch(image::hasCrashTag)) {
                 report.add(Problem.REPLICA_DOUBTFUL, partition);
             } else if (!registered.isEmpty() && !isr.filter(image::isLive).containsAll(replicas)) {
                 report.add(Problem.UNDER_REPLICATED, partition);

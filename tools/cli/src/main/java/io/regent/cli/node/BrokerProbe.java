@@ -1,10 +1,10 @@
 package io.regent.cli.node;
 
 import io.regent.broker.client.NewestVersion;
-import io.regent.broker.group.CoordinatorClient;
+import io.regent.broker.group.outline.CoordinatorClient;
 import io.regent.broker.protocol.RawRequest;
 import io.regent.cli.common.ClientSettings;
-import io.regent.controller.fitness.BrokerSurvey;
+import io.regent.controller.election.fitness.BrokerSurvey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -5,7 +5,7 @@ import com.google.common.collect.Maps;
 import io.regent.cli.common.ClientSettings;
 import io.regent.cli.node.BrokerProbe;
 import io.regent.common.ExceptionText;
-import io.regent.controller.fitness.Right;
+import io.regent.controller.election.fitness.Right;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;

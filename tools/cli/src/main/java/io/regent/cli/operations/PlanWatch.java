@@ -1,7 +1,7 @@
 package io.regent.cli.operations;
 
 import io.regent.cli.common.CommandFailure;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.HealingReport;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.ZnodeCopy;

@@ -10,7 +10,7 @@ import io.regent.cli.operations.PlanRate;
 import io.regent.cli.operations.PlanReport;
 import io.regent.cli.operations.PlanWatch;
 import io.regent.common.Printable;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Move;

@@ -7,7 +7,7 @@ import io.regent.cli.common.Units;
 import io.regent.cli.operations.Output;
 import io.regent.cli.operations.PlanRate;
 import io.regent.cli.operations.PlanReport;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.Move;
 import io.regent.metadata.Plan;
 import io.regent.metadata.PlanHead;

@@ -5,7 +5,7 @@ import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import io.regent.cli.operations.Output;
 import io.regent.common.Printable;
-import io.regent.controller.plan.Layout;
+import io.regent.controller.core.planner.Layout;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.regent.cli.operations.OperatedCluster;
 import io.regent.cli.operations.Output;
 import io.regent.cli.operations.PlanReport;
 import io.regent.cli.operations.PlanWatch;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.PlanHead;
 import java.time.Duration;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.regent.cli.operations.ClusterAccess;
 import io.regent.cli.operations.OperatedCluster;
 import io.regent.cli.operations.PlanRate;
 import io.regent.cli.operations.PlanReport;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.PlanHead;
 import java.util.Optional;
 import java.util.OptionalLong;

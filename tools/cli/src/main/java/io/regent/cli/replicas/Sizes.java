@@ -1,6 +1,6 @@
 package io.regent.cli.replicas;
 
-import io.regent.controller.plan.Layout;
+import io.regent.controller.core.planner.Layout;
 import io.regent.metadata.PartitionId;
 import java.util.List;
 import java.util.Map;

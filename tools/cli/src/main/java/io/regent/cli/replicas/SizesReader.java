@@ -1,7 +1,7 @@
 package io.regent.cli.replicas;
 
 import com.google.common.primitives.Ints;
-import io.regent.controller.plan.Layout;
+import io.regent.controller.core.planner.Layout;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.PartitionId;
 import java.io.IOException;

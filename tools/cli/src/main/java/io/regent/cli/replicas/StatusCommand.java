@@ -4,7 +4,7 @@ import io.regent.cli.operations.ClusterAccess;
 import io.regent.cli.operations.OperatedCluster;
 import io.regent.cli.operations.Output;
 import io.regent.cli.operations.PlanReport;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.shared.OperationZnodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

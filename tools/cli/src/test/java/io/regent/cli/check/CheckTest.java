@@ -7,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.cli.check.CheckedCluster.Result;
 import io.regent.cli.common.Reads;
-import io.regent.controller.decision.Reason;
-import io.regent.controller.decision.WriteLimits;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.fitness.Finding.Level;
+import io.regent.controller.core.decision.Reason;
+import io.regent.controller.core.decision.WriteLimits;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.Move;

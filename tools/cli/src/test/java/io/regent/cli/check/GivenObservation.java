@@ -1,10 +1,10 @@
 package io.regent.cli.check;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.controller.fitness.BrokerSurvey;
+import io.regent.controller.election.fitness.BrokerSurvey;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class GivenObservation {
     }
 
     GivenObservation regent(int id, Map<String, String> settings) {
-        return add(registration(id).withMark(new RegistrationMark(RegistrationMark.UNCLEAN)), settings);
+        return add(registration(id).withTag(new RegistrationTag(RegistrationTag.UNCLEAN)), settings);
     }
 
     GivenObservation unreachableKafka(int id) {

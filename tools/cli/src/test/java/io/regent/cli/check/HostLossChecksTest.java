@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.check.HostLossChecks.Detection;
 import io.regent.cli.node.EnsembleTimes;
-import io.regent.controller.fitness.Finding;
+import io.regent.controller.election.fitness.Finding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

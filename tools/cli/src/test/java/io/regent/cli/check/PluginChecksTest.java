@@ -3,7 +3,7 @@ package io.regent.cli.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.regent.controller.fitness.Finding;
+import io.regent.controller.election.fitness.Finding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

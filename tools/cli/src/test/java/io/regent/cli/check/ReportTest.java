@@ -3,8 +3,8 @@ package io.regent.cli.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.controller.fitness.Finding;
-import io.regent.controller.fitness.Finding.Level;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.testing.Tables;
@@ -63,7 +63,7 @@ class ReportTest {
         Set<String> codes = new TreeSet<>();
         for (String sources : List.of(
                 "src/main/java/io/regent/cli/check",
-                "../../zk-controller/src/main/java/io/regent/controller/fitness")) {
+                "../../zk-controller/src/main/java/io/regent/controller/election/fitness")) {
             try (Stream<Path> files = Files.list(Path.of(sources))) {
                 for (Path file : files.toList()) {
                     codes.addAll(matches(CODE, file));

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.cli.Main;
 import io.regent.cli.common.CommandFailure;
-import io.regent.controller.zk.registry.ClusterSearch;
+import io.regent.controller.zk.shared.ClusterSearch;
 import io.regent.local.LocalAuthority;
 import io.regent.testing.TestPorts;
 import io.regent.zk.client.ZkSecurity;

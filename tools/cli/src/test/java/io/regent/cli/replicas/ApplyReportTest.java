@@ -3,7 +3,7 @@ package io.regent.cli.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.operations.PlanRate;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Plan;

@@ -3,7 +3,7 @@ package io.regent.view.cluster;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.primitives.Ints;
-import io.regent.broker.group.GroupOutline;
+import io.regent.broker.group.outline.GroupOutline;
 import io.regent.view.reading.Group;
 import io.regent.view.reading.Groups;
 import io.regent.view.reading.Reading;

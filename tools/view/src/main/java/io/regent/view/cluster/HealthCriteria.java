@@ -1,6 +1,6 @@
 package io.regent.view.cluster;
 
-import io.regent.broker.cluster.feed.TopicSettings;
+import io.regent.broker.cluster.feed.TopicSettingsSnapshot;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,7 +13,7 @@ import java.util.Set;
  * @param listed the added replicas in the controller's list of reassignments
  */
 record HealthCriteria(
-        TopicSettings settings,
+        TopicSettingsSnapshot settings,
         Set<Integer> withUncappedMinIsr,
         Map<Integer, Integer> defaultMinIsr,
         AddedReplicas listed) {}

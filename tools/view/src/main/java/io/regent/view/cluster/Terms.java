@@ -1,7 +1,7 @@
 package io.regent.view.cluster;
 
 import io.regent.broker.cluster.insight.BrokerInsight.ControllerInsight;
-import io.regent.controller.loop.PastTerm;
+import io.regent.controller.loop.status.PastTerm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

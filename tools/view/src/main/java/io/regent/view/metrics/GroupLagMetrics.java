@@ -1,7 +1,7 @@
 package io.regent.view.metrics;
 
 import com.google.common.collect.ImmutableMap;
-import io.regent.broker.group.GroupOutline;
+import io.regent.broker.group.outline.GroupOutline;
 import io.regent.view.metrics.Exposition.MetricType;
 import io.regent.view.reading.Group;
 import io.regent.view.reading.Groups;

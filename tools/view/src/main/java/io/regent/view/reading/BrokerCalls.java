@@ -2,7 +2,7 @@ package io.regent.view.reading;
 
 import com.google.common.base.Throwables;
 import io.regent.broker.cluster.insight.BrokerAccess;
-import io.regent.broker.group.CoordinatorClient;
+import io.regent.broker.group.outline.CoordinatorClient;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.protocol.RawRequest;
 import io.regent.common.ExceptionText;

@@ -1,6 +1,6 @@
 package io.regent.view.reading;
 
-import io.regent.controller.transport.LogDirsFormat;
+import io.regent.controller.link.transport.LogDirsFormat;
 import io.regent.metadata.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;

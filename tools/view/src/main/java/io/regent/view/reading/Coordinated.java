@@ -1,8 +1,8 @@
 package io.regent.view.reading;
 
 import com.google.common.collect.Lists;
-import io.regent.broker.group.CoordinatorClient;
-import io.regent.broker.group.GroupOutline;
+import io.regent.broker.group.outline.CoordinatorClient;
+import io.regent.broker.group.outline.GroupOutline;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.io.IOException;
 import java.util.EnumSet;

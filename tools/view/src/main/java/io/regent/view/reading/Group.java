@@ -1,6 +1,6 @@
 package io.regent.view.reading;
 
-import io.regent.broker.group.GroupOutline;
+import io.regent.broker.group.outline.GroupOutline;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -2,7 +2,7 @@ package io.regent.view.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.group.GroupOutline;
+import io.regent.broker.group.outline.GroupOutline;
 import io.regent.testing.Programs;
 import io.regent.view.reading.Group;
 import io.regent.view.reading.Groups;

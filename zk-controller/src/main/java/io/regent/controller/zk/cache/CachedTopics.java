@@ -1,6 +1,6 @@
 package io.regent.controller.zk.cache;
 
-import io.regent.controller.event.Event.ObservedTopic;
+import io.regent.controller.core.event.Event.ObservedTopic;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.cache;
 
 import com.google.common.collect.Lists;
-import io.regent.controller.event.Event.ObservedTopic;
+import io.regent.controller.core.event.Event.ObservedTopic;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.TopicId;

@@ -1,6 +1,6 @@
 package io.regent.controller.zk.cache;
 
-import io.regent.controller.event.Event.ObservedTopic;
+import io.regent.controller.core.event.Event.ObservedTopic;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

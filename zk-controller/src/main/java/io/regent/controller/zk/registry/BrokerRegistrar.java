@@ -2,7 +2,7 @@ package io.regent.controller.zk.registry;
 
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ProcessLocksField;
 import io.regent.metadata.znode.RegentNodeZnodes;
@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node registered under {@code /brokers/ids} or a similar parent: registers it in each new session, and
- * again when the registration is removed. Brokers also get a mark, see {@link RegistrationMarks}. Each registration has
- * a new broker epoch, the czxid of the znode (KIP-380).
+ * again when the registration is removed. Brokers also get a tag, see {@link RegistrationTags}. Each registration has a
+ * new broker epoch, the czxid of the znode (KIP-380).
  *
  * <p>{@link Succession} decides what follows if another process has held the id. Thread-safe; the work is done on the
  * session's thread.
@@ -86,8 +86,8 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     private boolean stopped;
     private boolean working;
     private boolean checkAgain;
-    /** Whether to mark the registration. False if the parent of the marks may not be created. */
-    private boolean marks;
+    /** Whether to tag the registration. False if the parent of the tags may not be created. */
+    private boolean tags;
     /** The session that holds the registration; null if there is none. */
     private ZkHandle heldBy;
     /** The sessions in which this process may have created a registration that still exists. */
@@ -118,7 +118,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
             ZkSession session, String parent, Listener listener, ProcessEvidence evidence, long sessionExpiryMs) {
         this.session = session;
         this.parent = parent;
-        this.marks = parent.equals(BrokerZnode.PARENT);
+        this.tags = parent.equals(BrokerZnode.PARENT);
         this.listener = listener;
         this.evidence = evidence;
         this.succession = new Succession(parent, evidence, session.thread(), sessionExpiryMs);
@@ -127,8 +127,8 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     /**
      * Registers the broker, and keeps it registered.
      *
-     * @param broker the registration. Its mark is used the first time, and a missing mark means an unclean start. The
-     *     mark of each later registration names the previous epoch
+     * @param broker the registration. Its tag is used the first time, and a missing tag means an unclean start. The tag
+     *     of each later registration names the previous epoch
      * @return the first broker epoch; fails with {@link IllegalStateException} if another live broker has the id
      */
     public CompletableFuture<Long> register(BrokerRegistration broker) {
@@ -194,7 +194,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     }
 
     /**
-     * Removes the registration and the mark if this session owns them. ZooKeeper serves the removal after any
+     * Removes the registration and the tag if this session owns them. ZooKeeper serves the removal after any
      * registration that is still in flight.
      */
     private void remove(ZkHandle handle, CompletableFuture<Void> done, int retries) {
@@ -275,31 +275,31 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     }
 
     private CompletableFuture<Found> read(ZkHandle handle) {
-        return handle.read(path()).thenCombine(readMarks(handle), Found::new);
+        return handle.read(path()).thenCombine(readTags(handle), Found::new);
     }
 
-    private CompletableFuture<List<Znode>> readMarks(ZkHandle handle) {
-        return marks ? RegistrationMarks.marksOf(handle, wanted.id()) : CompletableFuture.completedFuture(List.of());
+    private CompletableFuture<List<Znode>> readTags(ZkHandle handle) {
+        return tags ? RegistrationTags.tagsOf(handle, wanted.id()) : CompletableFuture.completedFuture(List.of());
     }
 
-    /** The registration under the id, and the marks of that registration and of earlier registrations. */
-    private record Found(Optional<Znode> registration, List<Znode> marks) {
+    /** The registration under the id, and the tags of that registration and of earlier registrations. */
+    private record Found(Optional<Znode> registration, List<Znode> tags) {
 
         Found ownedBy(ZkHandle handle) {
             Predicate<Znode> owned = znode -> znode.owner() == handle.sessionId();
             return new Found(
-                    registration.filter(owned), marks.stream().filter(owned).toList());
+                    registration.filter(owned), tags.stream().filter(owned).toList());
         }
 
         Succession.Others notOf(Set<Long> sessions) {
             Predicate<Znode> foreign = znode -> !sessions.contains(znode.owner());
             return new Succession.Others(
-                    registration.filter(foreign), marks.stream().filter(foreign).toList());
+                    registration.filter(foreign), tags.stream().filter(foreign).toList());
         }
 
-        /** Operations that remove the registration and the marks. */
+        /** Operations that remove the registration and the tags. */
         List<Op> removal() {
-            return Stream.concat(registration.stream(), marks.stream())
+            return Stream.concat(registration.stream(), tags.stream())
                     .map(znode -> Op.delete(znode.path(), znode.version()))
                     .toList();
         }
@@ -363,7 +363,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
 
     /**
      * Encodes the registration. A controller-only node includes its process locks. A broker's registration must have
-     * Kafka's format, so a broker stores its locks in its mark.
+     * Kafka's format, so a broker stores its locks in its tag.
      */
     private byte[] encode(BrokerRegistration node) {
         return parent.equals(RegentNodeZnodes.CONTROLLERS)
@@ -393,8 +393,8 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         byte[] data = encode(wanted);
         List<Op> ops = new ArrayList<>(before);
         ops.add(ZnodeAcls.create(path(), data, CreateMode.EPHEMERAL));
-        if (marks) {
-            ops.add(RegistrationMarks.mark(wanted.id(), mark(previousEpoch), evidence.locks()));
+        if (tags) {
+            ops.add(RegistrationTags.tag(wanted.id(), tag(previousEpoch), evidence.locks()));
         }
         ops.add(Op.setData(path(), data, -1));
         Calls.then(
@@ -404,29 +404,29 @@ public final class BrokerRegistrar implements ZkSession.Listener {
                     held(handle, set.getStat().getCzxid());
                 },
                 failure -> {
-                    if (RegistrationMarks.lacksParent(failure)) {
-                        createParentOfMarks(handle);
+                    if (RegistrationTags.lacksParent(failure)) {
+                        createParentOfTags(handle);
                     } else {
                         failed(handle, failure);
                     }
                 });
     }
 
-    private RegistrationMark mark(long previousEpoch) {
+    private RegistrationTag tag(long previousEpoch) {
         return previousEpoch >= 0
-                ? new RegistrationMark(previousEpoch)
-                : wanted.mark().orElse(new RegistrationMark(RegistrationMark.UNCLEAN));
+                ? new RegistrationTag(previousEpoch)
+                : wanted.tag().orElse(new RegistrationTag(RegistrationTag.UNCLEAN));
     }
 
     /**
-     * Creates the parent of the marks, or else registers without a mark. If a broker without a mark dies, its
-     * registration is removed only when its session expires.
+     * Creates the parent of the tags, or else registers without a tag. If a broker without a tag dies, its registration
+     * is removed only when its session expires.
      */
-    private void createParentOfMarks(ZkHandle handle) {
+    private void createParentOfTags(ZkHandle handle) {
         Calls.then(
-                RegistrationMarks.createParent(handle),
+                RegistrationTags.createParent(handle),
                 made -> {
-                    marks = made;
+                    tags = made;
                     working = false;
                     check();
                 },
@@ -478,7 +478,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         }
     }
 
-    /** Whether the registration or a mark has changed since it was read. */
+    /** Whether the registration or a tag has changed since it was read. */
     private static boolean isRace(ZkFailure failure) {
         return failure.is(Code.NODEEXISTS) || failure.is(Code.NONODE) || failure.is(Code.BADVERSION);
     }

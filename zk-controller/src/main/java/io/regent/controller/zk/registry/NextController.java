@@ -3,7 +3,7 @@ package io.regent.controller.zk.registry;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerListingZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
-import io.regent.metadata.znode.RegistrationMarkZnode;
+import io.regent.metadata.znode.RegistrationTagZnode;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.Znode;
@@ -26,14 +26,14 @@ record NextController(boolean noticesRestart, boolean hasOtherBrokers) {
     static CompletableFuture<NextController> read(ZkHandle handle, int brokerId) {
         CompletableFuture<TermSeries> series = TermSeries.read(handle);
         return otherBrokers(handle, brokerId)
-                .thenCompose(others -> handle.children(RegistrationMarkZnode.PARENT)
-                        .thenCompose(marks -> {
+                .thenCompose(others -> handle.children(RegistrationTagZnode.PARENT)
+                        .thenCompose(tags -> {
                             boolean hasOthers = !others.isEmpty()
-                                    || marks.stream()
-                                            .anyMatch(name -> RegistrationMarkZnode.brokerId(name)
+                                    || tags.stream()
+                                            .anyMatch(name -> RegistrationTagZnode.brokerId(name)
                                                             .orElse(brokerId)
                                                     != brokerId);
-                            return areMarked(handle, others, marks)
+                            return areTagged(handle, others, tags)
                                     .thenCombine(
                                             series,
                                             (allRegent, terms) -> new NextController(
@@ -61,26 +61,26 @@ record NextController(boolean noticesRestart, boolean hasOtherBrokers) {
     }
 
     /**
-     * The marks are read after the registrations. A mark that is newer or gone by then is from a Regent broker that has
+     * The tags are read after the registrations. A tag that is newer or gone by then is from a Regent broker that has
      * just restarted.
      */
-    private static CompletableFuture<Boolean> areMarked(
+    private static CompletableFuture<Boolean> areTagged(
             ZkHandle handle, List<Znode> registrations, List<String> names) {
         List<String> paths = names.stream()
-                .map(name -> RegistrationMarkZnode.PARENT + "/" + name)
+                .map(name -> RegistrationTagZnode.PARENT + "/" + name)
                 .toList();
         return Calls.readAll(handle, paths, 1)
                 .thenApply(
-                        marks -> registrations.stream().allMatch(registration -> isMarked(registration, names, marks)));
+                        tags -> registrations.stream().allMatch(registration -> isTagged(registration, names, tags)));
     }
 
-    private static boolean isMarked(Znode registration, List<String> names, List<Optional<Znode>> marks) {
+    private static boolean isTagged(Znode registration, List<String> names, List<Optional<Znode>> tags) {
         for (int i = 0; i < names.size(); i++) {
-            OptionalInt id = RegistrationMarkZnode.brokerId(names.get(i));
+            OptionalInt id = RegistrationTagZnode.brokerId(names.get(i));
             if (id.isPresent()
                     && BrokerZnode.path(id.getAsInt()).equals(registration.path())
-                    && marks.get(i)
-                            .map(mark -> mark.czxid() >= registration.czxid())
+                    && tags.get(i)
+                            .map(tag -> tag.czxid() >= registration.czxid())
                             .orElse(true)) {
                 return true;
             }

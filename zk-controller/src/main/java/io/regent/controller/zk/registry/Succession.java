@@ -1,6 +1,6 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.ElectionRules;
+import io.regent.controller.core.leadership.ElectionRules;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.PartitionId;
@@ -60,22 +60,22 @@ final class Succession {
     /**
      * The znodes that other processes hold under the id.
      *
-     * @param marks see {@link RegistrationMarks}
+     * @param tags see {@link RegistrationTags}
      */
-    record Others(Optional<Znode> registration, List<Znode> marks) {
+    record Others(Optional<Znode> registration, List<Znode> tags) {
 
-        /** The registration, or if there is none, the newest mark. */
+        /** The registration, or if there is none, the newest tag. */
         Optional<Znode> latest() {
-            return registration.or(() -> marks.stream().max(Comparator.comparingLong(Znode::czxid)));
+            return registration.or(() -> tags.stream().max(Comparator.comparingLong(Znode::czxid)));
         }
 
         /**
-         * Returns the znode that holds the locks of the process behind {@code created}: the mark that was created with
+         * Returns the znode that holds the locks of the process behind {@code created}: the tag that was created with
          * it, or else that znode itself.
          */
         Znode withLocks(Znode created) {
-            return marks.stream()
-                    .filter(mark -> mark.czxid() == created.czxid())
+            return tags.stream()
+                    .filter(tag -> tag.czxid() == created.czxid())
                     .findFirst()
                     .orElse(created);
         }
@@ -115,7 +115,7 @@ final class Succession {
         boolean isStarting = ownEpoch < 0;
         Optional<Znode> latest = others.latest();
         if (latest.isEmpty()) {
-            return isStarting && isBroker() && (awaited != Awaited.NOTHING || self.hasCrashMark())
+            return isStarting && isBroker() && (awaited != Awaited.NOTHING || self.hasCrashTag())
                     ? afterSession(handle, self)
                     : CompletableFuture.completedFuture(FREE);
         }
@@ -263,7 +263,7 @@ final class Succession {
     private CompletableFuture<List<PartitionId>> readRoles(
             ZkHandle handle, BrokerRegistration self, NextController next) {
         boolean mayKeepLeading = !next.noticesRestart() && next.hasOtherBrokers();
-        if (!self.hasCrashMark() && !mayKeepLeading) {
+        if (!self.hasCrashTag() && !mayKeepLeading) {
             return CompletableFuture.completedFuture(List.of());
         }
         StoredRoles stored = new StoredRoles(

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.port.Standing;
-import io.regent.controller.port.Standing.ControllerKind;
+import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.Standing.ControllerKind;
 import io.regent.metadata.LeaderConfirmation;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.event.Event;
-import io.regent.controller.event.ReadZnode;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.ReadZnode;
 import io.regent.controller.zk.store.ZnodeReader.Found;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.MinIsrOverrides;

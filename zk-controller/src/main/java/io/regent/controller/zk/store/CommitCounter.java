@@ -1,6 +1,6 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.Term;
+import io.regent.controller.core.decision.Term;
 import io.regent.metadata.znode.CommitCountZnode;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.ZkFailure;

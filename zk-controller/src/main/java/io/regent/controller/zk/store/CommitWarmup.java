@@ -1,6 +1,6 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.decision.Write;
+import io.regent.controller.core.decision.Write;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import java.io.ByteArrayInputStream;

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.event.Event;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
@@ -29,7 +29,7 @@ import io.regent.metadata.znode.PreferredElectionZnode;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
-import io.regent.metadata.znode.RegistrationMarkZnode;
+import io.regent.metadata.znode.RegistrationTagZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.zk.client.WatchedZnode;
 import io.regent.zk.client.ZkHandle;
@@ -124,12 +124,12 @@ final class ControllerWatches {
                         .thenApply(incompatible::hideIn),
                 observed -> observed);
         added(new WatchedZnode<>(
-                RegistrationMarkZnode.PARENT,
+                RegistrationTagZnode.PARENT,
                 AddWatchMode.PERSISTENT,
                 session,
                 List.of(),
-                handle -> handle.children(RegistrationMarkZnode.PARENT),
-                this::marksRead));
+                handle -> handle.children(RegistrationTagZnode.PARENT),
+                this::tagsRead));
         added(new WatchedZnode<>(
                 RegentNodeZnodes.CONTROLLERS,
                 AddWatchMode.PERSISTENT_RECURSIVE,
@@ -143,7 +143,7 @@ final class ControllerWatches {
                 session,
                 List.of(),
                 handle -> handle.children(RegentNodeZnodes.PREFERRED),
-                marks -> listener.accept(new StoreEvent.PreferredControllersObserved(RegentNodeZnodes.ids(marks)))));
+                names -> listener.accept(new StoreEvent.PreferredControllersObserved(RegentNodeZnodes.ids(names)))));
         added(new WatchedZnode<>(
                 SilenceZnodes.PARENT,
                 AddWatchMode.PERSISTENT,
@@ -319,10 +319,10 @@ final class ControllerWatches {
     }
 
     /**
-     * Reads the brokers again if a changed mark may matter. When the session of a deregistered broker ends, only its
-     * mark disappears, and nothing changes under {@code /brokers/ids}.
+     * Reads the brokers again if a changed tag may matter. When the session of a deregistered broker ends, only its tag
+     * disappears, and nothing changes under {@code /brokers/ids}.
      */
-    private void marksRead(List<String> names) {
+    private void tagsRead(List<String> names) {
         if (!brokers.isCurrent() || !brokers.last().deregistered().isEmpty()) {
             brokers.readAgain();
         }

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.Term;
-import io.regent.controller.event.StoredHistory;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.zk.registry.TermSeries;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Operations;

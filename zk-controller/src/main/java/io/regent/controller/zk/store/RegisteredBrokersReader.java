@@ -1,11 +1,11 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.zk.store.ZnodeReader.Found;
 import io.regent.metadata.BrokerRegistration;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.znode.BrokerZnode;
-import io.regent.metadata.znode.RegistrationMarkZnode;
+import io.regent.metadata.znode.RegistrationTagZnode;
 import io.regent.zk.client.ZkHandle;
 import java.util.HashMap;
 import java.util.List;
@@ -15,45 +15,45 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads the brokers' registrations together with their marks. Session's thread only. */
+/** Reads the brokers' registrations together with their tags. Session's thread only. */
 record RegisteredBrokersReader(ZnodeReader reader, AdminZnodeReaders registrations) {
 
     /**
-     * The marks are listed last. A Regent broker has a mark for as long as its session lasts, so one that is in neither
+     * The tags are listed last. A Regent broker has a tag for as long as its session lasts, so one that is in neither
      * list is certainly gone.
      */
     CompletableFuture<StoreEvent.BrokersObserved> read(ZkHandle handle) {
         return registrations
                 .registered(handle, BrokerZnode.PARENT)
-                .thenCompose(found -> handle.children(RegistrationMarkZnode.PARENT)
-                        .thenCompose(names -> marks(handle, names)
-                                .thenApply(marks -> new StoreEvent.BrokersObserved(
-                                        withMarks(found.nodes(), marks),
+                .thenCompose(found -> handle.children(RegistrationTagZnode.PARENT)
+                        .thenCompose(names -> tags(handle, names)
+                                .thenApply(tags -> new StoreEvent.BrokersObserved(
+                                        withTags(found.nodes(), tags),
                                         deregistered(found.nodes(), names),
                                         found.listedControllers()))));
     }
 
-    private CompletableFuture<List<Found<Optional<RegistrationMark>>>> marks(ZkHandle handle, List<String> names) {
+    private CompletableFuture<List<Found<Optional<RegistrationTag>>>> tags(ZkHandle handle, List<String> names) {
         List<String> paths = names.stream()
-                .map(name -> RegistrationMarkZnode.PARENT + "/" + name)
+                .map(name -> RegistrationTagZnode.PARENT + "/" + name)
                 .toList();
-        return reader.readAll(handle, paths, znode -> RegistrationMarkZnode.decode(znode.path(), znode.data()));
+        return reader.readAll(handle, paths, znode -> RegistrationTagZnode.decode(znode.path(), znode.data()));
     }
 
-    private static List<BrokerRegistration> withMarks(
-            List<BrokerRegistration> brokers, List<Found<Optional<RegistrationMark>>> marks) {
-        Map<Long, Optional<RegistrationMark>> byEpoch = new HashMap<>();
-        marks.forEach(mark -> byEpoch.put(mark.znode().czxid(), mark.content()));
+    private static List<BrokerRegistration> withTags(
+            List<BrokerRegistration> brokers, List<Found<Optional<RegistrationTag>>> tags) {
+        Map<Long, Optional<RegistrationTag>> byEpoch = new HashMap<>();
+        tags.forEach(tag -> byEpoch.put(tag.znode().czxid(), tag.content()));
         return brokers.stream()
                 .map(broker -> byEpoch.getOrDefault(broker.epoch(), Optional.empty())
-                        .map(broker::withMark)
+                        .map(broker::withTag)
                         .orElse(broker))
                 .toList();
     }
 
-    private static Set<Integer> deregistered(List<BrokerRegistration> brokers, List<String> marks) {
+    private static Set<Integer> deregistered(List<BrokerRegistration> brokers, List<String> tags) {
         Set<Integer> ids = new TreeSet<>();
-        marks.forEach(name -> RegistrationMarkZnode.brokerId(name).ifPresent(ids::add));
+        tags.forEach(name -> RegistrationTagZnode.brokerId(name).ifPresent(ids::add));
         brokers.forEach(broker -> ids.remove(broker.id()));
         return ids;
     }

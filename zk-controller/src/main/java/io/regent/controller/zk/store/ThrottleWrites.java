@@ -1,9 +1,9 @@
 package io.regent.controller.zk.store;
 
 import com.google.common.collect.Sets;
-import io.regent.controller.decision.Throttles;
-import io.regent.controller.decision.Write;
-import io.regent.controller.decision.WriteLimits;
+import io.regent.controller.core.decision.Throttles;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.core.decision.WriteLimits;
 import io.regent.metadata.Throttle;
 import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.BadZnodeException;

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.decision.Throttles;
-import io.regent.controller.decision.Write;
+import io.regent.controller.core.decision.Throttles;
+import io.regent.controller.core.decision.Write;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.Znode;

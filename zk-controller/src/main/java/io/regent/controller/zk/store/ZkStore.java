@@ -1,19 +1,22 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.Write;
-import io.regent.controller.event.Event;
-import io.regent.controller.event.Event.ObservedTopic;
-import io.regent.controller.event.StoredHistory;
-import io.regent.controller.port.CoordinationStore;
-import io.regent.controller.port.PeerWatch;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.Event.ObservedTopic;
+import io.regent.controller.core.event.StoredHistory;
+import io.regent.controller.election.znode.ControllerElection;
+import io.regent.controller.election.znode.ControllerListing;
+import io.regent.controller.election.znode.OwnControllerZnode;
+import io.regent.controller.loop.port.CoordinationStore;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.controller.zk.cache.TopicCache;
 import io.regent.controller.zk.cache.TopicCacheListener;
-import io.regent.controller.zk.registry.MovesReader;
-import io.regent.controller.zk.registry.RegistrationMarks;
+import io.regent.controller.zk.registry.RegistrationTags;
 import io.regent.controller.zk.registry.SilenceReporter;
+import io.regent.controller.zk.shared.MovesReader;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.TopicId;
@@ -290,7 +293,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                     repeating(BrokerZnode.path(brokerId), () -> deregisterDeadBroker(term, brokerId, brokerEpoch));
             session.handle()
                     .ifPresent(handle -> Calls.then(
-                            RegistrationMarks.removal(handle, brokerId, brokerEpoch),
+                            RegistrationTags.removal(handle, brokerId, brokerEpoch),
                             removal -> removal.ifPresent(ops -> remove(guarded(term.epochVersion(), ops), onFailure)),
                             onFailure));
         });

@@ -1,6 +1,6 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.event.ReadZnode;
+import io.regent.controller.core.event.ReadZnode;
 import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.BadZnodeException;

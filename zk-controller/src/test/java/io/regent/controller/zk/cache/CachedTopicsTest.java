@@ -2,7 +2,7 @@ package io.regent.controller.zk.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.event.Event.ObservedTopic;
+import io.regent.controller.core.event.Event.ObservedTopic;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.PartitionStateZnode;

@@ -3,11 +3,11 @@ package io.regent.controller.zk.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.Write;
-import io.regent.controller.event.Event;
-import io.regent.controller.event.Event.ObservedTopic;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.Event.ObservedTopic;
+import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.zk.store.LossyStore;
 import io.regent.controller.zk.store.StoreProbe;
 import io.regent.controller.zk.store.ZkStore;

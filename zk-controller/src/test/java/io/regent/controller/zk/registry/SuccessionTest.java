@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.GivenBrokers;
+import io.regent.controller.core.GivenBrokers;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PartitionId;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.ProcessLocksField;
 import io.regent.metadata.znode.RegentNodeZnodes;
-import io.regent.metadata.znode.RegistrationMarkZnode;
+import io.regent.metadata.znode.RegistrationTagZnode;
 import io.regent.zk.client.ZkFixture;
 import io.regent.zk.client.ZnodeAcls;
 import io.regent.zk.client.ZooKeeperSession;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SuccessionTest {
 
     private static final BrokerRegistration BROKER =
-            GivenBrokers.broker(1, -1).withMark(new RegistrationMark(RegistrationMark.UNCLEAN));
+            GivenBrokers.broker(1, -1).withTag(new RegistrationTag(RegistrationTag.UNCLEAN));
     private static final String PATH = BrokerZnode.path(1);
     private static final GivenProcess HERE = GivenProcess.on("here");
     private static final GivenProcess ELSEWHERE = GivenProcess.on("elsewhere");
@@ -75,7 +75,7 @@ class SuccessionTest {
     void start() throws Exception {
         zk = new ZkFixture().withRoots();
         zk.create("/regent", "");
-        zk.create(RegistrationMarkZnode.PARENT, "");
+        zk.create(RegistrationTagZnode.PARENT, "");
         zk.create(RegentNodeZnodes.CONTROLLERS, "");
         zk.create(RegentNodeZnodes.PREFERRED, "");
         zk.create("/controller_epoch", "3");
@@ -97,18 +97,18 @@ class SuccessionTest {
         return start(BrokerZnode.PARENT, BROKER, process, sessionExpiryMs);
     }
 
-    /** Creates what a process of broker 1 leaves that is dead or paused. Returns the path of its mark. */
+    /** Creates what a process of broker 1 leaves that is dead or paused. Returns the path of its tag. */
     private String leaveRegistration() throws Exception {
-        String mark = RegistrationMarkZnode.sequencePath(1) + "0";
+        String tag = RegistrationTagZnode.sequencePath(1) + "0";
         zk.admin.multi(List.of(
                 ZnodeAcls.create(PATH, BrokerZnode.encode(BROKER), CreateMode.EPHEMERAL),
                 ZnodeAcls.create(
-                        mark, ProcessLocksField.encode(new RegistrationMark(7), HERE.locks()), CreateMode.EPHEMERAL)));
-        return mark;
+                        tag, ProcessLocksField.encode(new RegistrationTag(7), HERE.locks()), CreateMode.EPHEMERAL)));
+        return tag;
     }
 
-    private void endSession(String mark) throws Exception {
-        zk.admin.multi(List.of(Op.delete(PATH, -1), Op.delete(mark, -1)));
+    private void endSession(String tag) throws Exception {
+        zk.admin.multi(List.of(Op.delete(PATH, -1), Op.delete(tag, -1)));
     }
 
     private void registerKafkaBroker() throws Exception {
@@ -128,11 +128,11 @@ class SuccessionTest {
     void theRegistrationOfADeadProcessIsReplacedAtOnceAmongRegentsBrokers() throws Exception {
         start(BrokerZnode.PARENT, GivenBrokers.broker(2, -1), ELSEWHERE, FOREVER_MS)
                 .epoch();
-        String mark = leaveRegistration();
+        String tag = leaveRegistration();
 
         assertThat(startBroker(HERE, FOREVER_MS).epoch())
                 .isEqualTo(zk.stat(PATH).getCzxid());
-        assertThat(zk.exists(mark)).isFalse();
+        assertThat(zk.exists(tag)).isFalse();
     }
 
     @ParameterizedTest
@@ -213,24 +213,24 @@ class SuccessionTest {
     @Test
     void besideAKafkaBrokerARestartWaitsForTheOldSessionWithoutALimit() throws Exception {
         registerKafkaBroker();
-        String mark = leaveRegistration();
+        String tag = leaveRegistration();
 
         Node restarted = startBroker(HERE, SHORT_MS);
 
         restarted.assertWaits();
-        endSession(mark);
+        endSession(tag);
         assertThat(restarted.epoch()).isPositive();
     }
 
     @Test
     void afterATermOfKafkasARestartWaitsForTheOldSession() throws Exception {
         zk.set("/controller_epoch", "4");
-        String mark = leaveRegistration();
+        String tag = leaveRegistration();
 
         Node restarted = startBroker(HERE, FOREVER_MS);
 
         restarted.assertWaits();
-        endSession(mark);
+        endSession(tag);
         assertThat(restarted.epoch()).isPositive();
     }
 
@@ -238,11 +238,11 @@ class SuccessionTest {
     void aRestartThatHasWaitedRegistersOnlyAfterAControllerHasTakenItsRoles() throws Exception {
         registerKafkaBroker();
         zk.createTopic("orders", "[1,2]", 1, "[1,2]");
-        String mark = leaveRegistration();
+        String tag = leaveRegistration();
         Node restarted = startBroker(HERE, FOREVER_MS);
         restarted.assertWaits();
 
-        endSession(mark);
+        endSession(tag);
         restarted.assertWaits();
         setState(2, "[1,2]");
         restarted.assertWaits();
@@ -279,12 +279,12 @@ class SuccessionTest {
     @Test
     void afterItsOwnSessionACrashedMemberWaitsUntilNoOtherBrokerHasASession() throws Exception {
         zk.createTopic("orders", "[2,1]", 2, "[2,1]");
-        String othersMark = RegistrationMarkZnode.sequencePath(2) + "0";
-        zk.createEphemeral(othersMark, "");
+        String othersTag = RegistrationTagZnode.sequencePath(2) + "0";
+        zk.createEphemeral(othersTag, "");
 
         Node restarted = startBroker(HERE, FOREVER_MS);
         restarted.assertWaits();
-        zk.delete(othersMark);
+        zk.delete(othersTag);
 
         assertThat(restarted.epoch()).isPositive();
     }
@@ -294,7 +294,7 @@ class SuccessionTest {
         zk.createTopic("orders", "[2,1]", 2, "[2,1]");
         leaveRegistration();
 
-        assertThat(start(BrokerZnode.PARENT, BROKER.withMark(new RegistrationMark(7)), HERE, FOREVER_MS)
+        assertThat(start(BrokerZnode.PARENT, BROKER.withTag(new RegistrationTag(7)), HERE, FOREVER_MS)
                         .epoch())
                 .isPositive();
     }
@@ -303,11 +303,11 @@ class SuccessionTest {
     void theWaitForAControllerEnds() throws Exception {
         registerKafkaBroker();
         zk.createTopic("orders", "[1,2]", 1, "[1,2]");
-        String mark = leaveRegistration();
+        String tag = leaveRegistration();
         Node restarted = startBroker(HERE, SHORT_MS);
         restarted.assertWaits();
 
-        endSession(mark);
+        endSession(tag);
 
         assertThat(restarted.epoch()).isPositive();
     }

@@ -2,8 +2,8 @@ package io.regent.controller.zk.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.port.Standing;
-import io.regent.controller.port.Standing.ControllerKind;
+import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.Standing.ControllerKind;
 import io.regent.metadata.LeaderConfirmation;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

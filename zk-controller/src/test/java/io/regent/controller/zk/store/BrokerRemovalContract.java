@@ -3,13 +3,13 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.controller.GivenBrokers;
+import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.GivenProcess;
-import io.regent.controller.zk.registry.RegistrationMarks;
-import io.regent.metadata.RegistrationMark;
+import io.regent.controller.zk.registry.RegistrationTags;
+import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.znode.BrokerZnode;
-import io.regent.metadata.znode.RegistrationMarkZnode;
+import io.regent.metadata.znode.RegistrationTagZnode;
 import io.regent.zk.client.SessionThread;
 import io.regent.zk.client.ZkEnvironment;
 import io.regent.zk.client.ZkHandle;
@@ -63,28 +63,28 @@ abstract class BrokerRemovalContract {
     }
 
     private Optional<List<Op>> removal(long epoch) {
-        return zk.get(RegistrationMarks.removal(controller, BROKER, epoch));
+        return zk.get(RegistrationTags.removal(controller, BROKER, epoch));
     }
 
     private void remove(long epoch) {
         zk.get(controller.multi(removal(epoch).orElseThrow()));
     }
 
-    private List<Znode> marks() {
+    private List<Znode> tags() {
         zk.get(controller.sync(PATH));
-        List<String> paths = zk.get(controller.children(RegistrationMarkZnode.PARENT)).stream()
-                .map(name -> RegistrationMarkZnode.PARENT + "/" + name)
+        List<String> paths = zk.get(controller.children(RegistrationTagZnode.PARENT)).stream()
+                .map(name -> RegistrationTagZnode.PARENT + "/" + name)
                 .toList();
         return paths.stream()
                 .flatMap(path -> zk.get(controller.read(path)).stream())
                 .toList();
     }
 
-    private void assertOnlyMark(long epoch, long previousEpoch) {
-        assertThat(marks()).singleElement().satisfies(mark -> {
-            assertThat(mark.czxid()).isEqualTo(epoch);
-            assertThat(RegistrationMarkZnode.decode(mark.path(), mark.data()))
-                    .contains(new RegistrationMark(previousEpoch));
+    private void assertOnlyTag(long epoch, long previousEpoch) {
+        assertThat(tags()).singleElement().satisfies(tag -> {
+            assertThat(tag.czxid()).isEqualTo(epoch);
+            assertThat(RegistrationTagZnode.decode(tag.path(), tag.data()))
+                    .contains(new RegistrationTag(previousEpoch));
         });
     }
 
@@ -146,12 +146,12 @@ abstract class BrokerRemovalContract {
         assertThat(standing()).isEqualTo(epochs.get(1)).isGreaterThan(epoch);
         assertThat(removal(epoch)).isEmpty();
         assertThat(removal(epochs.get(1)))
-                .as("the removal of what is marked again")
+                .as("the removal of what is tagged again")
                 .isPresent();
     }
 
     @Test
-    void anUnmarkedRegistrationIsNotRemoved() {
+    void anUntaggedRegistrationIsNotRemoved() {
         zk.get(controller.create(PATH, new byte[0], CreateMode.EPHEMERAL));
         assertThat(removal(standing())).isEmpty();
     }
@@ -174,7 +174,7 @@ abstract class BrokerRemovalContract {
     }
 
     @Test
-    void anUnmarkedBrokerThatTookTheIdMeanwhileStaysRegistered() {
+    void anUntaggedBrokerThatTookTheIdMeanwhileStaysRegistered() {
         ZkSession session = zk.session("broker");
         List<Op> late = removal(register(session)).orElseThrow();
         session.thread().execute(() -> session.removeListener(registrar));
@@ -186,33 +186,33 @@ abstract class BrokerRemovalContract {
     }
 
     @Test
-    void theFirstMarkIsTheGivenOneAndLaterOnesNameTheEpochBefore() {
+    void theFirstTagIsTheGivenOneAndLaterOnesNameTheEpochBefore() {
         registrar = new BrokerRegistrar(zk.session("broker"), BrokerZnode.PARENT, epochs::add);
-        long first = zk.get(registrar.register(GivenBrokers.broker(BROKER, -1).withMark(new RegistrationMark(7))));
-        assertOnlyMark(first, 7);
+        long first = zk.get(registrar.register(GivenBrokers.broker(BROKER, -1).withTag(new RegistrationTag(7))));
+        assertOnlyTag(first, 7);
         remove(first);
         zk.await(() -> epochs.size() == 2);
-        assertOnlyMark(epochs.get(1), first);
+        assertOnlyTag(epochs.get(1), first);
     }
 
     @Test
-    void aBrokerThatGivesNoMarkIsUnclean() {
-        assertOnlyMark(register("broker"), RegistrationMark.UNCLEAN);
+    void aBrokerThatGivesNoTagIsUnclean() {
+        assertOnlyTag(register("broker"), RegistrationTag.UNCLEAN);
     }
 
     @Test
-    void theMarkOutlivesARemovalUntilTheSessionEnds() {
+    void theTagOutlivesARemovalUntilTheSessionEnds() {
         ZkSession session = zk.session("broker");
         long epoch = registerAndPause(session);
         remove(epoch);
         assertThat(standing()).isNegative();
-        assertOnlyMark(epoch, RegistrationMark.UNCLEAN);
+        assertOnlyTag(epoch, RegistrationTag.UNCLEAN);
         zk.expire(session);
-        zk.await(() -> marks().isEmpty());
+        zk.await(() -> tags().isEmpty());
     }
 
     @Test
-    void aRepeatedRemovalSparesAnUnmarkedBrokerThatTookTheId() {
+    void aRepeatedRemovalSparesAnUntaggedBrokerThatTookTheId() {
         List<Op> removal = removal(registerAndPause(zk.session("broker"))).orElseThrow();
         zk.get(controller.multi(removal));
         zk.get(controller.create(PATH, new byte[0], CreateMode.EPHEMERAL));
@@ -221,7 +221,7 @@ abstract class BrokerRemovalContract {
     }
 
     @Test
-    void unregisteringRemovesAMarkWhoseRegistrationIsGone() {
+    void unregisteringRemovesATagWhoseRegistrationIsGone() {
         ZkSession session = zk.session("broker");
         remove(registerAndPause(session));
         zk.get(zk.handle(session).sync(PATH));
@@ -231,17 +231,17 @@ abstract class BrokerRemovalContract {
             unregistered.complete(registrar.unregister());
         });
         zk.get(zk.get(unregistered));
-        assertThat(marks()).isEmpty();
+        assertThat(tags()).isEmpty();
         assertThat(epochs).hasSize(1);
     }
 
     @Test
-    void registeringAgainReplacesTheRegistrationAndItsMark() {
+    void registeringAgainReplacesTheRegistrationAndItsTag() {
         long first = register("broker");
         registrar.registerAgain();
         zk.await(() -> epochs.size() == 2);
         assertThat(standing()).isEqualTo(epochs.get(1)).isGreaterThan(first);
-        assertOnlyMark(epochs.get(1), first);
+        assertOnlyTag(epochs.get(1), first);
     }
 
     @Test
@@ -254,6 +254,6 @@ abstract class BrokerRemovalContract {
             return CompletableFuture.completedFuture(null);
         }));
         zk.await(() -> epochs.size() == 2);
-        assertOnlyMark(epochs.get(1), first);
+        assertOnlyTag(epochs.get(1), first);
     }
 }

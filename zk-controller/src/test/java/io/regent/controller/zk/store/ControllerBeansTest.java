@@ -3,7 +3,7 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerRequests;
 import io.regent.zk.client.ZkFixture;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

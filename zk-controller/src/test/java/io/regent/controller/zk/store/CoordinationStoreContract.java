@@ -2,19 +2,19 @@ package io.regent.controller.zk.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.GivenBrokers;
-import io.regent.controller.Term;
-import io.regent.controller.decision.Write;
-import io.regent.controller.event.Event;
-import io.regent.controller.event.StoredHistory;
-import io.regent.controller.port.StoreEvent;
+import io.regent.controller.core.GivenBrokers;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.StoredHistory;
+import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.MinIsrOverrides;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
-import io.regent.metadata.znode.RegistrationMarkZnode;
+import io.regent.metadata.znode.RegistrationTagZnode;
 import io.regent.metadata.znode.TermCountZnode;
 import io.regent.zk.client.ZkEnvironment;
 import io.regent.zk.client.ZkHandle;
@@ -390,17 +390,17 @@ abstract class CoordinationStoreContract {
     }
 
     @Test
-    void aBrokerWithAMarkAndNoRegistrationIsDeregisteredUntilTheMarkIsGone() {
+    void aBrokerWithATagAndNoRegistrationIsDeregisteredUntilTheTagIsGone() {
         make("/regent", "");
-        make(RegistrationMarkZnode.PARENT, "");
-        make(RegistrationMarkZnode.sequencePath(7) + "0", "");
+        make(RegistrationTagZnode.PARENT, "");
+        make(RegistrationTagZnode.sequencePath(7) + "0", "");
         Node node = new Node(1);
         node.await(
                 StoreEvent.BrokersObserved.class,
                 observed -> observed.deregistered().equals(Set.of(7)));
 
         node.events.clear();
-        delete(RegistrationMarkZnode.sequencePath(7) + "0");
+        delete(RegistrationTagZnode.sequencePath(7) + "0");
 
         node.await(
                 StoreEvent.BrokersObserved.class,

@@ -3,10 +3,10 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerResponse;
-import io.regent.controller.event.ErrorCode;
-import io.regent.controller.event.Outcome;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.ErrorCode;
+import io.regent.controller.core.event.Outcome;
 import io.regent.metadata.PartitionId;
 import io.regent.zk.client.ZkFixture;
 import java.lang.management.ManagementFactory;

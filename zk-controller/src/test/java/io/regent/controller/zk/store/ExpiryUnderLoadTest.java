@@ -3,8 +3,8 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.event.ControllerRequests;
-import io.regent.controller.event.ControllerRequests.ElectionType;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ControllerRequests.ElectionType;
 import io.regent.controller.loop.NotControllerException;
 import io.regent.zk.client.ZkFixture;
 import java.time.Duration;

@@ -2,12 +2,12 @@ package io.regent.controller.zk.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.Term;
-import io.regent.controller.decision.Throttles;
-import io.regent.controller.decision.Write;
-import io.regent.controller.event.Event;
-import io.regent.controller.port.StoreEvent;
-import io.regent.controller.zk.registry.OperationZnodes;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.Throttles;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;

@@ -3,8 +3,8 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.ControllerSettings;
-import io.regent.controller.event.ControllerRequests;
+import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.event.ControllerRequests;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.TopicId;

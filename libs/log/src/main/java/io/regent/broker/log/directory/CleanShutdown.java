@@ -1,6 +1,6 @@
 package io.regent.broker.log.directory;
 
-import static io.regent.metadata.RegistrationMark.UNCLEAN;
+import static io.regent.metadata.RegistrationTag.UNCLEAN;
 
 import java.util.List;
 import java.util.regex.Matcher;

@@ -7,7 +7,7 @@ import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.directory.CleanShutdown;
 import io.regent.broker.log.directory.LogDirectory;
 import io.regent.broker.log.directory.LogProgress;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -99,16 +99,16 @@ final class LogDirectoryLoading {
         List<CleanShutdown> markers =
                 snapshots.stream().flatMap(snapshot -> snapshot.marker.stream()).toList();
         long epoch = CleanShutdown.commonEpoch(markers, settings.logDirs().size());
-        if (epoch == RegistrationMark.UNCLEAN
+        if (epoch == RegistrationTag.UNCLEAN
                 || directories.stream().map(LogDirectory::path).anyMatch(environment.failures()::hasOfflineLogDir)) {
-            return RegistrationMark.UNCLEAN;
+            return RegistrationTag.UNCLEAN;
         }
         Set<String> incomplete = incompleteLogs();
         if (!incomplete.isEmpty()) {
             LOG.warn(
                     "The logs of {} are missing records despite a clean shutdown; treating the shutdown as unclean",
                     incomplete);
-            return RegistrationMark.UNCLEAN;
+            return RegistrationTag.UNCLEAN;
         }
         return epoch;
     }

@@ -11,7 +11,7 @@ import io.regent.broker.log.directory.DirectoryIdentity;
 import io.regent.broker.log.directory.LogDirFailureListener;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
-import io.regent.metadata.RegistrationMark;
+import io.regent.metadata.RegistrationTag;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ public final class LogManager implements AutoCloseable {
     private final Map<TopicPartition, File> damaged = new ConcurrentHashMap<>();
     private final Map<TopicPartition, CompletableFuture<?>> provisional = new ConcurrentHashMap<>();
     private volatile Function<String, NewLogOverrides> topicOverrides = topic -> NewLogOverrides.of(new Properties());
-    private volatile long previousBrokerEpoch = RegistrationMark.UNCLEAN;
+    private volatile long previousBrokerEpoch = RegistrationTag.UNCLEAN;
     private volatile LongSupplier brokerEpoch = () -> -1;
 
     /**
@@ -147,7 +147,7 @@ public final class LogManager implements AutoCloseable {
 
     /**
      * The broker epoch that the last clean shutdown recorded, if {@link #startup} found every directory and every log
-     * as that shutdown left them. Otherwise {@link RegistrationMark#UNCLEAN}.
+     * as that shutdown left them. Otherwise {@link RegistrationTag#UNCLEAN}.
      */
     public long previousBrokerEpoch() {
         return previousBrokerEpoch;

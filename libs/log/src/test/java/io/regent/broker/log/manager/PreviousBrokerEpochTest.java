@@ -2,7 +2,7 @@ package io.regent.broker.log.manager;
 
 import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.values;
-import static io.regent.metadata.RegistrationMark.UNCLEAN;
+import static io.regent.metadata.RegistrationTag.UNCLEAN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,0 +1,117 @@
+package io.regent.broker.group.convert;
+
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+import io.regent.kafka4.common.Uuid;
+import io.regent.kafka4.common.message.HeartbeatRequestData;
+import io.regent.kafka4.common.message.JoinGroupRequestData;
+import io.regent.kafka4.common.message.LeaveGroupRequestData;
+import io.regent.kafka4.common.message.OffsetCommitRequestData;
+import io.regent.kafka4.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import io.regent.kafka4.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import io.regent.kafka4.common.message.OffsetDeleteRequestData;
+import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import io.regent.kafka4.common.message.SyncGroupRequestData;
+import io.regent.kafka4.common.message.TxnOffsetCommitRequestData;
+import io.regent.kafka4.common.protocol.Message;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitValue;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
+
+/** Converts classic requests to the classes of Kafka 4, and the responses back to those of Kafka 3.9. Stateless. */
+public final class ClassicMessages {
+    private ClassicMessages() {}
+
+    public static JoinGroupRequestData of(org.apache.kafka.common.message.JoinGroupRequestData request) {
+        return Relocated.copy(request, new JoinGroupRequestData(), request.highestSupportedVersion());
+    }
+
+    public static SyncGroupRequestData of(org.apache.kafka.common.message.SyncGroupRequestData request) {
+        return Relocated.copy(request, new SyncGroupRequestData(), request.highestSupportedVersion());
+    }
+
+    public static HeartbeatRequestData of(org.apache.kafka.common.message.HeartbeatRequestData request) {
+        return Relocated.copy(request, new HeartbeatRequestData(), request.highestSupportedVersion());
+    }
+
+    public static LeaveGroupRequestData of(org.apache.kafka.common.message.LeaveGroupRequestData request) {
+        return Relocated.copy(request, new LeaveGroupRequestData(), request.highestSupportedVersion());
+    }
+
+    public static OffsetDeleteRequestData of(org.apache.kafka.common.message.OffsetDeleteRequestData request) {
+        return Relocated.copy(request, new OffsetDeleteRequestData(), request.highestSupportedVersion());
+    }
+
+    public static OffsetFetchRequestGroup of(
+            org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup request) {
+        return Relocated.copy(request, new OffsetFetchRequestGroup(), request.highestSupportedVersion());
+    }
+
+    /** The copy gets topic ids, with which a modern group checks that the member owns the partition. */
+    public static TxnOffsetCommitRequestData of(
+            org.apache.kafka.common.message.TxnOffsetCommitRequestData request, TopicSnapshot topics) {
+        TxnOffsetCommitRequestData copy =
+                Relocated.copy(request, new TxnOffsetCommitRequestData(), request.highestSupportedVersion());
+        copy.topics().forEach(topic -> topic.setTopicId(idOf(topic.name(), topics)));
+        return copy;
+    }
+
+    /** The copy gets topic ids too. It is made field by field, since no version of the request has all fields. */
+    public static OffsetCommitRequestData of(
+            org.apache.kafka.common.message.OffsetCommitRequestData request, TopicSnapshot topics) {
+        OffsetCommitRequestData copy = new OffsetCommitRequestData()
+                .setGroupId(request.groupId())
+                .setGenerationIdOrMemberEpoch(request.generationIdOrMemberEpoch())
+                .setMemberId(request.memberId())
+                .setGroupInstanceId(request.groupInstanceId())
+                .setRetentionTimeMs(request.retentionTimeMs());
+        for (var topic : request.topics()) {
+            List<OffsetCommitRequestPartition> partitions = topic.partitions().stream()
+                    .map(partition -> new OffsetCommitRequestPartition()
+                            .setPartitionIndex(partition.partitionIndex())
+                            .setCommittedOffset(partition.committedOffset())
+                            .setCommittedLeaderEpoch(partition.committedLeaderEpoch())
+                            .setCommittedMetadata(partition.committedMetadata()))
+                    .toList();
+            copy.topics()
+                    .add(new OffsetCommitRequestTopic()
+                            .setName(topic.name())
+                            .setTopicId(idOf(topic.name(), topics))
+                            .setPartitions(partitions));
+        }
+        return copy;
+    }
+
+    private static Uuid idOf(String name, TopicSnapshot topics) {
+        return topics.topic(name).map(topic -> Relocated.id(topic.id())).orElse(Uuid.ZERO_UUID);
+    }
+
+    /** Gives the records of a commit the timestamps of version 1 of the request, which Kafka 4 has dropped. */
+    public static void keepTimestamps(
+            org.apache.kafka.common.message.OffsetCommitRequestData request, List<CoordinatorRecord> commits) {
+        Table<String, Integer, Long> given = HashBasedTable.create();
+        request.topics()
+                .forEach(topic -> topic.partitions().stream()
+                        .filter(partition -> partition.commitTimestamp() != OffsetCommitRequest.DEFAULT_TIMESTAMP)
+                        .forEach(partition ->
+                                given.put(topic.name(), partition.partitionIndex(), partition.commitTimestamp())));
+        for (CoordinatorRecord commit : commits) {
+            if (commit.key() instanceof OffsetCommitKey key && given.contains(key.topic(), key.partition())) {
+                ((OffsetCommitValue) commit.value().message())
+                        .setCommitTimestamp(given.get(key.topic(), key.partition()));
+            }
+        }
+    }
+
+    /** Returns a function that copies a response, or a part of one, into a new message of Kafka 3.9. */
+    public static <M extends org.apache.kafka.common.protocol.Message> Function<Message, M> to(Supplier<M> empty) {
+        return response -> {
+            M into = empty.get();
+            return Relocated.copyBack(response, into, into.highestSupportedVersion());
+        };
+    }
+}

@@ -1,0 +1,14 @@
+package io.regent.metadata;
+
+/**
+ * What a Regent broker says about itself when it registers. A broker with this tag also refuses writes while it is
+ * suspected.
+ *
+ * @param previousEpoch the broker's previous epoch, if the broker has lost no records since: the process kept running,
+ *     or stopped cleanly. Otherwise {@link #UNCLEAN}
+ */
+public record RegistrationTag(long previousEpoch) {
+
+    /** Stands for a start after which the logs may lack records. */
+    public static final long UNCLEAN = -1;
+}

@@ -1,0 +1,6 @@
+/**
+ * This package handles the changes that concern the whole cluster: brokers, configurations, features and producer ids.
+ *
+ * <p>Begin with {@code BrokerChanges}, which decides what follows when a broker starts or fails.
+ */
+package io.regent.controller.core.cluster;

@@ -1,0 +1,51 @@
+package io.regent.controller.core.decision;
+
+import io.regent.metadata.ProtocolLevel;
+
+/**
+ * The controller's settings in a node's own configuration. Immutable.
+ *
+ * @param uncleanElection {@code unclean.leader.election.enable}: the default of topics without an override
+ * @param defaultPartitions {@code num.partitions}: for a new topic without a number of its own
+ * @param defaultReplicationFactor {@code default.replication.factor}: for a new topic without a number of its own
+ * @param topicDeletion {@code delete.topic.enable}
+ * @param imbalancePercentage {@code leader.imbalance.per.broker.percentage}: above it, an automatic preferred election
+ *     moves leaders back
+ * @param protocol that of {@code inter.broker.protocol.version}: the highest that the controller uses, whatever the
+ *     brokers have
+ * @param recoveryTimeoutMs {@code regent.leader.recovery.timeout.ms}: how long a comparison of logs waits for a replica
+ */
+public record ControllerSettings(
+        boolean uncleanElection,
+        int defaultPartitions,
+        short defaultReplicationFactor,
+        boolean topicDeletion,
+        int imbalancePercentage,
+        ProtocolLevel protocol,
+        long recoveryTimeoutMs) {
+
+    /** Long enough for a broker to restart, and for the session of a Kafka broker to end before that. */
+    public static final long DEFAULT_RECOVERY_TIMEOUT_MS = 30_000;
+
+    /** Kafka's settings, and the default of Regent's own. */
+    public ControllerSettings(
+            boolean uncleanElection,
+            int defaultPartitions,
+            short defaultReplicationFactor,
+            boolean topicDeletion,
+            int imbalancePercentage,
+            ProtocolLevel protocol) {
+        this(
+                uncleanElection,
+                defaultPartitions,
+                defaultReplicationFactor,
+                topicDeletion,
+                imbalancePercentage,
+                protocol,
+                DEFAULT_RECOVERY_TIMEOUT_MS);
+    }
+
+    /** Kafka's own defaults. */
+    public static final ControllerSettings DEFAULTS =
+            new ControllerSettings(false, 1, (short) 1, true, 10, ProtocolLevel.NEWEST);
+}

@@ -1,0 +1,57 @@
+package io.regent.controller.core.decision;
+
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.ReadZnode;
+import io.regent.metadata.PartitionSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What follows from a step that the difference of its images does not show. Immutable.
+ *
+ * @param statesToAnnounce partitions whose state another client wrote: it is sent to all brokers, though nothing is
+ *     written
+ * @param brokersToQuery live brokers that are sent a LeaderAndIsr of all their replicas, as their response names those
+ *     that are offline
+ * @param queries to be sent when the decision is durable
+ * @param timeoutTick present if a log comparison began to wait: after {@code ControllerSettings.recoveryTimeoutMs} the
+ *     controller needs an {@link Event.ComparisonsTimedOut} with this tick
+ * @param restarted the brokers whose new registration may be stored as known only after all states of the decision
+ * @param throttles all that are wanted from now on; empty to leave them as they are
+ * @param znodesToDelete admin requests and notifications that are handled: they are deleted when all else is written
+ * @param warnings for the log, such as a request for a partition that does not exist
+ */
+public record FollowUps(
+        PartitionSet statesToAnnounce,
+        SortedSet<Integer> brokersToQuery,
+        List<BrokerQuery> queries,
+        OptionalLong timeoutTick,
+        Set<Integer> restarted,
+        Optional<Throttles> throttles,
+        List<ReadZnode> znodesToDelete,
+        List<String> warnings) {
+
+    /** Nothing follows. */
+    public static final FollowUps NONE = new FollowUps(
+            PartitionSet.EMPTY,
+            new TreeSet<>(),
+            List.of(),
+            OptionalLong.empty(),
+            Set.of(),
+            Optional.empty(),
+            List.of(),
+            List.of());
+
+    public FollowUps {
+        brokersToQuery = Collections.unmodifiableSortedSet(new TreeSet<>(brokersToQuery));
+        queries = List.copyOf(queries);
+        restarted = Set.copyOf(restarted);
+        znodesToDelete = List.copyOf(znodesToDelete);
+        warnings = List.copyOf(warnings);
+    }
+}

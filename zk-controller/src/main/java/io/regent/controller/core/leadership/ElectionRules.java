@@ -1,0 +1,248 @@
+package io.regent.controller.core.leadership;
+
+import static io.regent.metadata.PartitionState.NO_LEADER;
+
+import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.DecisionBuilder;
+import io.regent.controller.core.decision.ElectedLeader;
+import io.regent.controller.core.decision.Reason;
+import io.regent.controller.core.leadership.RuleOutcomes.Outcome;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
+import java.util.OptionalInt;
+
+/**
+ * Decides the leader and the ISR of one partition when brokers fail and return. Regent is Kafka with a shorter session:
+ * it decides earlier, and by Kafka's rules. Pure; an instance is used for one decision.
+ *
+ * <ol>
+ *   <li>The ISR is the only truth, and only a leader adds a member. When a session ends or a broker has crashed,
+ *       Kafka's rule applies: {@link #byKafkasRule}.
+ *   <li>A verdict takes a broker out of an ISR only if enough members have answered since: {@link #afterVerdicts}.
+ *   <li>A crashed broker does not register while it shares the ISR of a partition that has a leader:
+ *       {@link #delaysRegistration}.
+ *   <li>Where Kafka's choice may have lost records, a replica leads instead whose log provably contains that broker's
+ *       log, and more: {@link #electByLogs}.
+ *   <li>A crashed broker that is the only live replica waits for a second one: {@link #waitsForSecondReplica}.
+ * </ol>
+ *
+ * <p>{@code docs/reference/guarantees.md} states what these rules promise, and their price.
+ */
+public final class ElectionRules {
+
+    /** A silent broker may be alive and complete, so its silence must not leave new records with a single copy. */
+    public static final int MIN_MEMBERS_AFTER_SILENCE = 2;
+
+    private final DecisionBuilder builder;
+    private final ClusterImage image;
+    private final PartitionId partition;
+    private final PartitionState state;
+
+    /** The replicas, in the order in which they are elected. */
+    private final Replicas replicas;
+
+    /** @param image provides the brokers and the topic's settings. The partition itself is read from the builder */
+    public ElectionRules(DecisionBuilder builder, ClusterImage image, PartitionId partition) {
+        this.builder = builder;
+        this.image = image;
+        this.partition = partition;
+        this.state = builder.state(partition);
+        this.replicas = image.marks().leaderOrder(builder.assignment(partition).replicas());
+    }
+
+    /** Gives a new partition its first state, if a replica is live. */
+    public void create() {
+        Replicas live = replicas.filter(this::isEligible);
+        if (!live.isEmpty()) {
+            Replicas isr = afterVerdicts(live.get(0), live.union(replicas.filter(image::isSuspected)));
+            elect(live.get(0), isr, LeaderRecovery.RECOVERED, Reason.NEW_PARTITION);
+        }
+    }
+
+    /** Applies rules 1 and 2. If they leave the partition without a leader, {@link #electByLogs} has to follow. */
+    void apply(Restarts restarts, RuleOutcomes earlier) {
+        // A tag says "crashed" for as long as the registration lasts, so it counts only while there is no leader.
+        Replicas crashed =
+                state.isr().filter(id -> restarts.hasCrashed(id) || (!state.hasLeader() && image.hasCrashTag(id)));
+        RuleOutcomes.Input input = new RuleOutcomes.Input(
+                replicas, state.leader(), state.isr(), crashed, MinIsr.ofTopic(partition.topic(), image));
+        Outcome next =
+                image.hasFailedLogDirectory() ? byKafkasRule(crashed) : earlier.of(input, () -> byKafkasRule(crashed));
+        if (next.leader() != state.leader() || !next.isr().equals(state.isr())) {
+            elect(next.leader(), next.isr(), state.recovery(), reasonFor(next));
+        }
+        if (!image.isLive(next.leader()) && image.isSuspected(next.leader())) {
+            warnOfWait(" waits for its suspected leader, broker " + next.leader());
+        }
+    }
+
+    /**
+     * Rule 1. Members that are gone, have crashed or have lost their log directory leave the ISR, and one of the others
+     * leads. Other partitions reuse the result, so all that it depends on must be in {@link RuleOutcomes.Input}.
+     */
+    private Outcome byKafkasRule(Replicas crashed) {
+        Replicas members = state.isr().filter(replicas::contains);
+        Replicas present = members.filter(id -> isOnline(id) || image.isSuspected(id));
+        Replicas survivors = present.without(crashed);
+        if (present.isEmpty()) {
+            // If all members go at once, all stay. So does a hand-written ISR that names no replica.
+            return new Outcome(NO_LEADER, members.isEmpty() ? state.isr() : members);
+        }
+        if (survivors.isEmpty()) {
+            // One member stays. The last leader is preferred, since it may have records that were not replicated.
+            Replicas ordered = Replicas.of(state.leader()).union(replicas).filter(present::contains);
+            return new Outcome(
+                    NO_LEADER, Replicas.of(bestFirst(ordered).union(ordered).get(0)));
+        }
+        int leader = leaderAmong(survivors);
+        return new Outcome(leader, afterVerdicts(leader, survivors));
+    }
+
+    private int leaderAmong(Replicas survivors) {
+        int successor = successorAmong(survivors).orElse(NO_LEADER);
+        if (survivors.contains(state.leader())) {
+            // A suspected leader may still serve, so it gives way only to a member that can learn of its election.
+            return isOnline(state.leader()) || !isReachable(successor) ? state.leader() : successor;
+        }
+        return state.hasLeader() || isOnline(successor) ? successor : NO_LEADER;
+    }
+
+    /**
+     * The member that replaces a leader. Kafka would also elect a suspected one, which may be alive and complete. An
+     * avoided member may not learn of its election, so other reachable ones come first.
+     */
+    OptionalInt successorAmong(Replicas members) {
+        Replicas ordered = bestFirst(replicas.filter(members::contains));
+        return ordered.filter(id -> isReachable(id) && !image.avoided().contains(id)).union(ordered).stream()
+                .findFirst();
+    }
+
+    private Replicas bestFirst(Replicas candidates) {
+        return candidates
+                .filter(this::isReachable)
+                .union(candidates.filter(this::isEligible))
+                .union(candidates.filter(image::isSuspected));
+    }
+
+    /**
+     * Rule 2. A suspected member leaves the ISR if {@code min.insync.replicas} members have answered since the verdict,
+     * among them the leader. A smaller ISR would accept no more writes. While the minimum is unknown, nobody leaves.
+     */
+    private Replicas afterVerdicts(int leader, Replicas isr) {
+        Replicas answered =
+                isr.filter(id -> isReachable(id) && image.rollCall().answered().contains(id));
+        if (!answered.contains(leader)) {
+            return isr;
+        }
+        OptionalInt minIsr =
+                MinIsr.on(leader, partition.topic(), image, builder.edit().knownBrokers());
+        if (minIsr.isEmpty() || answered.size() < minIsr.getAsInt()) {
+            return isr;
+        }
+        boolean silentMayLeave = answered.size() >= MIN_MEMBERS_AFTER_SILENCE;
+        return isr.without(isr.filter(id -> image.isSuspected(id)
+                && (silentMayLeave || image.rollCall().dead().contains(id))));
+    }
+
+    /**
+     * Rule 3. The registration of a crashed broker takes it out of the ISR. If the other members had died before it,
+     * the ISR would keep one of those, and the partition would wait for a broker that may never return.
+     */
+    public static boolean delaysRegistration(PartitionState state, int crashedBrokerId) {
+        return state.hasLeader() && state.isr().size() > 1 && state.isr().contains(crashedBrokerId);
+    }
+
+    /**
+     * Rule 4. Advances the election of a partition without a leader by one step. Kafka's choice is a live member of the
+     * ISR, or in an unclean election any live replica.
+     *
+     * @param isRequested whether an operator requests an unclean election in this step
+     */
+    void electByLogs(ControllerSettings settings, boolean isRequested) {
+        LogContest contest = new LogContest(builder, partition, isRequested);
+        Replicas live = bestFirst(replicas).filter(this::isEligible);
+        Replicas members = live.filter(state.isr()::contains);
+        boolean mayBeUnclean = contest.isRequested()
+                || (UncleanElection.isAllowed(image, partition.topic(), settings)
+                        && state.isr().stream().noneMatch(image::isSuspected));
+        Replicas candidates = mayBeUnclean ? members.union(live) : members;
+        if (candidates.isEmpty()) {
+            builder.endComparison(partition);
+            warnOfWait(" has no leader until one of the brokers " + state.isr() + " is back");
+            return;
+        }
+        int kafkasChoice = contest.isRequested() ? contest.firstResponsive(candidates) : candidates.get(0);
+        boolean isClean = members.contains(kafkasChoice);
+        Replicas challengers = live.filter(this::isReachable).without(kafkasChoice);
+        if (isClean && !image.hasCrashTag(kafkasChoice)) {
+            elect(kafkasChoice, Replicas.of(kafkasChoice), state.recovery(), Reason.LEADER_BACK);
+        } else if (waitsForSecondReplica(kafkasChoice, challengers, contest)) {
+            contest.continueLater();
+            builder.warnOfPartition("Partition " + partition + " has no leader until one of the replicas "
+                    + replicas.without(kafkasChoice) + " is back, or for " + settings.recoveryTimeoutMs()
+                    + " ms at most. Broker " + kafkasChoice + " did not start from a clean shutdown, and may lack"
+                    + " acknowledged records.");
+        } else {
+            contest.winner(kafkasChoice, challengers)
+                    .ifPresentOrElse(winner -> electWinner(winner, isClean, contest), contest::continueLater);
+        }
+    }
+
+    /** Rule 5. After a power cut, the second replica may have the tail that the first one has lost. */
+    private boolean waitsForSecondReplica(int kafkasChoice, Replicas challengers, LogContest contest) {
+        return image.hasCrashTag(kafkasChoice)
+                && challengers.isEmpty()
+                && replicas.size() > 1
+                && !contest.isRequested()
+                && !contest.hasExpired();
+    }
+
+    private void electWinner(int winner, boolean isClean, LogContest contest) {
+        contest.warnOfPossibleLoss(winner, replicas);
+        LeaderRecovery afterUnclean =
+                image.protocol().hasLeaderRecovery() ? LeaderRecovery.RECOVERING : LeaderRecovery.RECOVERED;
+        elect(
+                winner,
+                Replicas.of(winner),
+                isClean ? state.recovery() : afterUnclean,
+                isClean ? Reason.LOGS_COMPARED : Reason.UNCLEAN);
+    }
+
+    private Reason reasonFor(Outcome next) {
+        if (next.leader() == NO_LEADER) {
+            return Reason.NO_ELIGIBLE_REPLICA;
+        }
+        if (next.leader() != state.leader()) {
+            return state.hasLeader() ? Reason.LEADER_GONE : Reason.LEADER_BACK;
+        }
+        return replicas.containsAll(state.isr()) ? Reason.FOLLOWER_GONE : Reason.ISR_REPAIRED;
+    }
+
+    private void warnOfWait(String wait) {
+        Replicas live = replicas.filter(this::isEligible);
+        if (!live.isEmpty()) {
+            builder.warnOfPartition("Partition " + partition + wait + ", because the brokers " + live
+                    + " may lack records or cannot be reached. An unclean election (regent replicas elect --unclean)"
+                    + " ends the wait, and may lose records.");
+        }
+    }
+
+    private void elect(int leader, Replicas isr, LeaderRecovery recovery, Reason reason) {
+        builder.elect(partition, new ElectedLeader(leader, isr, recovery, reason));
+    }
+
+    private boolean isOnline(int id) {
+        return image.isReplicaOnline(id, partition);
+    }
+
+    private boolean isEligible(int id) {
+        return image.isReplicaEligible(id, partition);
+    }
+
+    private boolean isReachable(int id) {
+        return isEligible(id) && !image.unreachable().contains(id);
+    }
+}

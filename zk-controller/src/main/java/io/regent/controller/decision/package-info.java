@@ -1,9 +1,0 @@
-/**
- * This package holds what the controller's pure core produces: a decision, and the ZooKeeper writes and announcements
- * to brokers that follow from it.
- *
- * <p>Begin with {@code Decision}, {@code Commits} and {@code Write}. {@code ZnodeChanges} computes what to write,
- * {@code BrokerNotifications} computes what to send, and {@code DecisionCheck} rejects invalid partition states before
- * either happens.
- */
-package io.regent.controller.decision;

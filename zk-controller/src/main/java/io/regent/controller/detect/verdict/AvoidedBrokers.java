@@ -1,0 +1,58 @@
+package io.regent.controller.detect.verdict;
+
+import io.regent.controller.loop.port.LoopPorts;
+import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.metadata.ClusterImage;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Finds the brokers that one term {@linkplain ClusterImage#avoided avoids} as leaders. Used by the loop only. */
+public final class AvoidedBrokers {
+
+    /**
+     * How long a new term may take to connect. Meanwhile it trusts the failure detector's connections, or it would drop
+     * the elections that its predecessor has left undone.
+     */
+    public static final long CONNECTING_MS = 1_000;
+
+    private final LoopPorts ports;
+    private final Peers peers;
+    private final Supplier<UnreliablePeers> unreliable;
+    private final long electedMs;
+
+    private Set<Integer> current = Set.of();
+
+    public AvoidedBrokers(LoopPorts ports, Peers peers, Supplier<UnreliablePeers> unreliable) {
+        this.ports = ports;
+        this.peers = peers;
+        this.unreliable = unreliable;
+        this.electedMs = ports.timers().nowMs();
+    }
+
+    public Set<Integer> current() {
+        return current;
+    }
+
+    /** Returns whether {@link #current} has changed. */
+    public boolean update() {
+        Set<Integer> found = new HashSet<>(ports.link().unreachedBrokers());
+        if (ports.timers().nowMs() - electedMs < CONNECTING_MS) {
+            found.removeIf(id -> ports.peers().connectionState(id) != PeerWatch.ConnectionState.FAILED);
+        }
+        UnreliablePeers others = unreliable.get();
+        found.addAll(others.cutOff());
+        found.addAll(others.flapping());
+        // A broker that fails keeps its place. Otherwise a decision about it would precede that on its failure.
+        found.removeIf(this::hasFailed);
+        current.stream().filter(this::hasFailed).forEach(found::add);
+        boolean changed = !found.equals(current);
+        current = Set.copyOf(found);
+        return changed;
+    }
+
+    private boolean hasFailed(int brokerId) {
+        return peers.isSuspected(brokerId) || !peers.isWatched(brokerId);
+    }
+}

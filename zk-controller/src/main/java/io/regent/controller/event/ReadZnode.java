@@ -1,9 +1,0 @@
-package io.regent.controller.event;
-
-/**
- * The version of a znode that was read. Immutable.
- *
- * @param czxid the transaction that created it
- * @param version its {@code dataVersion} then
- */
-public record ReadZnode(String path, long czxid, int version) {}

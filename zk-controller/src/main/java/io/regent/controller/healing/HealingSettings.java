@@ -1,4 +1,0 @@
-package io.regent.controller.healing;
-
-/** The values of the keys {@code regent.healing.*}. Immutable. */
-public record HealingSettings(boolean enabled, long delayMs, int maxDeadBrokers, long bytesPerSecond) {}

@@ -1,0 +1,213 @@
+package io.regent.controller.sim.check;
+
+import io.regent.controller.sim.SimController;
+import io.regent.controller.sim.SimLog;
+import io.regent.controller.sim.SimNode;
+import io.regent.controller.sim.SimWorld;
+import io.regent.controller.sim.Situation;
+import io.regent.controller.sim.zookeeper.SimTree;
+import io.regent.controller.sim.zookeeper.SimZooKeeper;
+import io.regent.metadata.KnownBrokers;
+import io.regent.metadata.LeaderRecovery;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.KnownBrokersZnode;
+import io.regent.metadata.znode.PartitionStateZnode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * Checks promises (b) and (c) for each state that Regent's controller writes: Kafka's controller could write it with
+ * shorter sessions, and a verdict leaves enough members that have answered since. The checks use the world's sessions,
+ * logs and messages, and nothing of the controller's image.
+ */
+public final class ElectionChecks {
+
+    private final SimWorld world;
+    private final SafetyChecks znodes;
+
+    /** Each log as it was when its end was last queried. Its broker may have crashed before the election is written. */
+    private final Map<Replica, SimLog> queriedLogs = new HashMap<>();
+
+    private KnownBrokers handled = KnownBrokers.NONE;
+    /** How many terms had begun when {@link #handled} was written. */
+    private int handledAfterTerms;
+
+    private long uncleanRequestedMs = Long.MIN_VALUE;
+
+    private record Replica(PartitionId partition, int broker) {}
+
+    private record Write(SimController by, PartitionId partition, PartitionState before, PartitionState after) {}
+
+    public ElectionChecks(SimWorld world) {
+        this.world = world;
+        this.znodes = world.safetyChecks();
+    }
+
+    public void queried(PartitionId partition, int broker, SimLog log) {
+        queriedLogs.put(new Replica(partition, broker), log.copy());
+    }
+
+    public void uncleanElectionsWereRequested() {
+        uncleanRequestedMs = world.clock().nowMs();
+    }
+
+    /** A transaction was committed, and {@link SafetyChecks} has seen it. */
+    public void agreed(SimZooKeeper.Txn txn) {
+        Optional<SimController> writer =
+                world.nodeOf(txn.session()).filter(node -> txn.session() != 0).flatMap(SimNode::regentController);
+        for (SimTree.Change change : txn.changes()) {
+            writer.ifPresent(by -> znodes.transition(change)
+                    .filter(each -> !znodes.wasRemovedByHand(each.partition().topic()))
+                    .ifPresent(each -> check(new Write(by, each.partition(), each.before(), each.after()))));
+        }
+        txn.changes().stream()
+                .filter(change -> change.path().equals(KnownBrokersZnode.PATH))
+                .forEach(change -> registrationsHandled(knownBrokers(change)));
+    }
+
+    /** One write may both grant a leader's request and apply the rules to the requested ISR. */
+    private void check(Write write) {
+        List<Replicas> origins = new ArrayList<>(znodes.requestedIsrs(write.partition(), write.before()));
+        origins.add(write.before().isr());
+        if (origins.stream().allMatch(isr -> objection(write, isr).isPresent())) {
+            world.violate(objection(write, write.before().isr()).orElseThrow() + " in " + write.partition() + ": "
+                    + write.before() + ", then " + write.after());
+        }
+    }
+
+    /** Why the written state cannot follow from this ISR; empty if it can. */
+    private Optional<String> objection(Write write, Replicas isr) {
+        PartitionState after = write.after();
+        // A replica that a reassignment has removed stays in the znode until its broker has stopped it.
+        Replicas target = znodes.assignment(write.partition()).target();
+        Replicas assigned = target.containsAll(after.isr()) ? isr.filter(target::contains) : isr;
+        Replicas survivors = assigned.filter(id -> !hasFailed(write, id));
+        if (!isr.containsAll(after.isr())) {
+            return after.isr().equals(Replicas.of(after.leader()))
+                    ? objectionToOutsider(write, survivors)
+                    : Optional.of("the controller adds a member to the ISR");
+        }
+        if (!after.hasLeader() && survivors.stream().anyMatch(id -> !isSuspected(write, id))) {
+            return Optional.of("none of the healthy members " + survivors + " leads");
+        }
+        if (after.hasLeader() && after.isr().stream().anyMatch(id -> isKnownToBeGone(write, id))) {
+            return Optional.of("a broker without a session stays in the ISR");
+        }
+        return survivors.without(after.isr()).stream()
+                .mapToObj(id -> objectionToVerdict(write, id))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    /** Whether Kafka's rule takes this member out of the ISR, as far as the controller can know. */
+    private boolean hasFailed(Write write, int id) {
+        SimNode node = world.nodes().get(id);
+        return node.wasGoneSince(write.by().informedUntilMs())
+                || !handled.has(id, node.registeredIn())
+                || node.usableLog(write.partition()).isEmpty()
+                || (!write.before().hasLeader() && hasCrashTag(write, id));
+    }
+
+    private boolean hasCrashTag(Write write, int id) {
+        return world.nodes().get(id).hadCrashTagSince(write.by().informedUntilMs());
+    }
+
+    private boolean isKnownToBeGone(Write write, int id) {
+        return world.nodes().get(id).hasHadNoSessionSince(write.by().informedUntilMs());
+    }
+
+    private boolean isSuspected(Write write, int id) {
+        return world.suspicions().earliestVerdictMs(write.by(), id).isPresent();
+    }
+
+    private Optional<String> objectionToVerdict(Write write, int removed) {
+        OptionalLong verdictMs = world.suspicions().earliestVerdictMs(write.by(), removed);
+        if (verdictMs.isEmpty()) {
+            return Optional.of("broker " + removed + " leaves the ISR without a failure or a verdict");
+        }
+        boolean isDead = world.suspicions().isDeathProven(write.by(), removed);
+        Replicas answered =
+                write.after().isr().filter(id -> write.by().peers().hasAnsweredSince(id, verdictMs.getAsLong()));
+        if (answered.size() < Math.max(world.minIsr(), isDead ? 1 : 2)) {
+            return Optional.of("only " + answered + " have answered since the " + (isDead ? "death" : "silence")
+                    + " of broker " + removed);
+        }
+        world.counters().reach(isDead ? Situation.ISR_SHRUNK_AFTER_DEATH : Situation.ISR_SHRUNK_AFTER_SILENCE);
+        return Optional.empty();
+    }
+
+    private Optional<String> objectionToOutsider(Write write, Replicas survivors) {
+        // A requested election may wait for logs, and does not wait for the sessions of suspected members.
+        boolean isRequested = uncleanRequestedMs >= write.by().informedUntilMs() - SimController.UNSEEN_MS;
+        if (survivors.stream().anyMatch(id -> !isRequested || !isSuspected(write, id))) {
+            return Optional.of("a replica outside the ISR leads while the sessions of " + survivors + " last");
+        }
+        if (world.isUncleanElection(write.after())) {
+            return Optional.empty();
+        }
+        if (write.after().recovery() == LeaderRecovery.RECOVERING) {
+            return Optional.of("an election is unclean although that is not allowed");
+        }
+        return write.before().isr().stream().anyMatch(id -> hasCrashTag(write, id) && leaderHasMoreThan(write, id))
+                ? Optional.empty()
+                : Optional.of("a replica outside the ISR leads without containing the log of a crashed member");
+    }
+
+    private boolean leaderHasMoreThan(Write write, int member) {
+        int leader = write.after().leader();
+        SimLog replaced = world.nodes().get(member).usableLog(write.partition()).orElseGet(SimLog::new);
+        return Stream.concat(
+                        world.nodes().get(leader).usableLog(write.partition()).stream(),
+                        Stream.ofNullable(queriedLogs.get(new Replica(write.partition(), leader))))
+                .anyMatch(log -> log.hasMoreThan(replaced));
+    }
+
+    private static KnownBrokers knownBrokers(SimTree.Change change) {
+        try {
+            return change.isDeletion()
+                    ? KnownBrokers.NONE
+                    : KnownBrokersZnode.decode(change.after().data());
+        } catch (BadZnodeException e) {
+            return KnownBrokers.NONE;
+        }
+    }
+
+    /** Kafka's controller misses a restart between two terms, and so does Regent's after a term of Kafka's. */
+    private void registrationsHandled(KnownBrokers now) {
+        int epochs = now.controllerEpoch() - handled.controllerEpoch();
+        // After an operator has restored an older epoch, several terms have the same one.
+        boolean isSameOrNextTerm = (epochs == 0 || epochs == 1) && znodes.terms() - handledAfterTerms <= 1;
+        for (SimNode node : world.nodes().values()) {
+            boolean handlesCrash = now.has(node.id(), node.registeredAfterCrashIn())
+                    && handled.entry(node.id()).isPresent()
+                    && !handled.has(node.id(), node.registeredAfterCrashIn());
+            if (handlesCrash && isSameOrNextTerm) {
+                znodes.states().forEach((partition, state) -> checkDecidedSinceCrash(node, partition, state));
+            }
+        }
+        handled = now;
+        handledAfterTerms = znodes.terms();
+    }
+
+    private void checkDecidedSinceCrash(SimNode node, PartitionId partition, PartitionState state) {
+        boolean isManaged = !znodes.isGoing(partition.topic()) && !znodes.wasRemovedByHand(partition.topic());
+        boolean isUnchanged = world.zooKeeper()
+                .agreed()
+                .get(PartitionStateZnode.path(partition))
+                .filter(znode -> znode.mzxid() < node.registeredAfterCrashIn())
+                .isPresent();
+        // As in Kafka, a crash is not handled again after the repair of a znode that has hidden the replica.
+        boolean isVisible = isManaged && !znodes.wasUnreadable(partition);
+        if (isVisible && isUnchanged && state.hasLeader() && state.isr().contains(node.id())) {
+            world.violate("broker " + node.id() + " keeps its role in " + partition + " after a crash: " + state);
+        }
+    }
+}

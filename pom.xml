@@ -26,9 +26,13 @@
     <module>libs/log</module>
     <module>libs/kafka4</module>
     <module>libs/coordinators</module>
-    <module>tools/local-setup</module>
+    <module>libs/provisioning</module>
     <module>broker</module>
     <module>testkit</module>
+    <module>tools/admin</module>
+    <module>tools/migration</module>
+    <module>tools/container</module>
+    <module>tools/local-setup</module>
     <module>tools/view</module>
     <module>tools/cli</module>
     <module>tools/lab</module>
@@ -180,6 +184,26 @@
       <dependency>
         <groupId>io.regent</groupId>
         <artifactId>coordinators</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>provisioning</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>migration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.regent</groupId>
+        <artifactId>container</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -151,7 +151,7 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
-      <artifactId>local-setup</artifactId>
+      <artifactId>provisioning</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

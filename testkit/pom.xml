@@ -38,7 +38,7 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
-      <artifactId>local-setup</artifactId>
+      <artifactId>provisioning</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

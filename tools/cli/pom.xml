@@ -25,6 +25,14 @@
       <artifactId>local-setup</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>migration</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>container</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

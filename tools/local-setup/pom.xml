@@ -9,7 +9,7 @@
   </parent>
   <artifactId>local-setup</artifactId>
   <name>Regent :: local-setup</name>
-  <description>Ports, certificates and users for a cluster on one machine</description>
+  <description>Clusters and nodes on one machine</description>
 
   <properties>
     <test.forks>1</test.forks>
@@ -18,12 +18,19 @@
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>
-      <artifactId>zk-client</artifactId>
+      <artifactId>admin</artifactId>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
+      <groupId>io.regent</groupId>
+      <artifactId>provisioning</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>

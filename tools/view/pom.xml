@@ -14,16 +14,11 @@
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>
-      <artifactId>broker</artifactId>
+      <artifactId>admin</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
@@ -49,7 +44,7 @@
     </dependency>
     <dependency>
       <groupId>io.regent</groupId>
-      <artifactId>local-setup</artifactId>
+      <artifactId>provisioning</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

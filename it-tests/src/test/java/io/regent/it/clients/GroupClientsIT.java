@@ -3,10 +3,10 @@ package io.regent.it.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.node.Signal;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.KafkaJs;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.local.process.Signal;
 import io.regent.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Path;

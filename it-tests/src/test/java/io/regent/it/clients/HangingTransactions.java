@@ -2,9 +2,9 @@ package io.regent.it.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.NodeName;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.KafkaTool;
+import io.regent.local.cluster.NodeName;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,10 +3,10 @@ package io.regent.it.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.node.NodeProcess;
-import io.regent.cli.node.ProcessTable;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.local.process.NodeProcess;
+import io.regent.local.process.ProcessTable;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.regent.it.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.ClusterState;
 import io.regent.it.fixtures.KafkaJs;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.LocalSecurity;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.ClusterState;
 import io.regent.testing.Programs;
 import io.regent.testing.TestPorts;
 import java.nio.file.Files;

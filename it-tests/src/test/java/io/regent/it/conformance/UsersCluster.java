@@ -2,11 +2,11 @@ package io.regent.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.NodeName;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.it.fixtures.Settings;
+import io.regent.local.cluster.NodeName;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;

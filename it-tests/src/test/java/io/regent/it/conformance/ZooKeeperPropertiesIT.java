@@ -3,9 +3,9 @@ package io.regent.it.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ZooKeeperConfig;
+import io.regent.admin.common.CommandFailure;
 import io.regent.it.fixtures.KafkasClasses;
+import io.regent.local.node.ZooKeeperConfig;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URLClassLoader;

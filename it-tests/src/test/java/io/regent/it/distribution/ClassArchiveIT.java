@@ -2,8 +2,8 @@ package io.regent.it.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.RegentLauncher;
 import io.regent.it.fixtures.NodeArguments;
+import io.regent.local.node.RegentLauncher;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package io.regent.it.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.common.Home;
-import io.regent.cli.node.RegentJvm;
+import io.regent.admin.common.Home;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.local.node.RegentJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.regent.it.distribution;
 
-import io.regent.cli.common.Home;
-import io.regent.cli.node.RegentJvm;
+import io.regent.admin.common.Home;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.local.node.RegentJvm;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,12 +3,12 @@ package io.regent.it.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.node.RegentLauncher;
 import io.regent.it.fixtures.BrokerProxies;
 import io.regent.it.fixtures.FailureSequences;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NumberedTopic;
 import io.regent.it.fixtures.Settings;
+import io.regent.local.node.RegentLauncher;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

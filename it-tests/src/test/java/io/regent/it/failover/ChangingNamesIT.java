@@ -3,12 +3,12 @@ package io.regent.it.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.HostsFile;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.RejectingProxy;
+import io.regent.local.cluster.NodeName;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.testing.SilentAddress;
 import io.regent.testing.TestPorts;

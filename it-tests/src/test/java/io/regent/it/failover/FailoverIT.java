@@ -2,12 +2,12 @@ package io.regent.it.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.ProcessState;
-import io.regent.cli.node.Signal;
+import io.regent.admin.connect.ActiveController;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.ProcessState;
+import io.regent.local.process.Signal;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -3,14 +3,14 @@ package io.regent.it.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.EnsembleTimes;
-import io.regent.cli.node.Signal;
+import io.regent.admin.check.EnsembleTimes;
+import io.regent.admin.connect.ActiveController;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.RunningPeer;
 import io.regent.it.fixtures.ZooKeeperEnsemble;
+import io.regent.local.process.Signal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

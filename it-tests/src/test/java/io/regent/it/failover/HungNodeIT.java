@@ -2,13 +2,13 @@ package io.regent.it.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.Signal;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ActiveController;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedCluster;
 import io.regent.it.fixtures.MixedLauncher;
+import io.regent.local.process.Signal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,11 +3,11 @@ package io.regent.it.failover;
 import static io.regent.it.fixtures.FailureSequences.RECORDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.Signal;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
+import io.regent.local.process.Signal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -4,13 +4,13 @@ import static io.regent.it.fixtures.FailureSequences.RECORDS;
 import static io.regent.it.fixtures.FailureSequences.TWO_IN_SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.Signal;
 import io.regent.it.fixtures.FailureSequences;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.Signal;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.utils.Utils;

@@ -3,11 +3,11 @@ package io.regent.it.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.BrokerProbe;
-import io.regent.cli.node.Signal;
+import io.regent.admin.connect.BrokerProbe;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NumberedTopic;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.Signal;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;

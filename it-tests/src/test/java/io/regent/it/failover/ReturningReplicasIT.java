@@ -5,10 +5,10 @@ import static io.regent.it.fixtures.FailureSequences.TWO_IN_SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.Signal;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NumberedTopic;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.Signal;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.time.Duration;

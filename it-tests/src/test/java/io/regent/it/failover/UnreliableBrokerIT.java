@@ -3,11 +3,11 @@ package io.regent.it.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.node.RegentLauncher;
-import io.regent.cli.node.Signal;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.RejectingProxy;
+import io.regent.local.node.RegentLauncher;
+import io.regent.local.process.Signal;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.cluster.NodeName;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.KafkaTool;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.local.cluster.NodeName;
 import io.regent.metadata.Feature;
 import java.time.Duration;
 import java.util.List;

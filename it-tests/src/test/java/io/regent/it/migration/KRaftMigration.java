@@ -1,12 +1,12 @@
 package io.regent.it.migration;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.NodeStarter;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.lab.node.KRaftLauncher;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.NodeStarter;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,15 +2,15 @@ package io.regent.it.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.RegentLauncher;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.it.fixtures.Settings;
 import io.regent.lab.bench.ZooKeeperFiller;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.node.NodeBeans;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.RegentLauncher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,7 @@ package io.regent.it.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.Certificates;
 import io.regent.it.fixtures.ClusterSecurity;
@@ -14,6 +12,8 @@ import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.it.fixtures.SecuredUsers;
 import io.regent.it.fixtures.Settings;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.NodeName;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

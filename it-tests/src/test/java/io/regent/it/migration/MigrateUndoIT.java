@@ -2,11 +2,11 @@ package io.regent.it.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.NodeName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

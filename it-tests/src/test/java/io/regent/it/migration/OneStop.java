@@ -1,12 +1,12 @@
 package io.regent.it.migration;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.cluster.Readiness;
-import io.regent.cli.common.ClientSettings;
-import io.regent.cli.node.NodeStarter;
+import io.regent.admin.connect.ClientSettings;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.it.fixtures.Settings;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.cluster.Readiness;
+import io.regent.local.node.NodeStarter;
 import io.regent.testing.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;

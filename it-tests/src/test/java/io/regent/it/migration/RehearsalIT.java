@@ -3,11 +3,11 @@ package io.regent.it.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.Main;
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.node.NodeStarter;
 import io.regent.it.fixtures.CommittedRecords;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.node.NodeStarter;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;

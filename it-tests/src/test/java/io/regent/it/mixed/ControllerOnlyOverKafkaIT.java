@@ -2,7 +2,7 @@ package io.regent.it.mixed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;

@@ -3,12 +3,12 @@ package io.regent.it.mixed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.node.Signal;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.FailureSequences;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
+import io.regent.local.process.Signal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,14 +2,14 @@ package io.regent.it.mixed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.RejectingProxy;
 import io.regent.it.fixtures.TransactionalLoad;
+import io.regent.local.cluster.NodeName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,15 +3,15 @@ package io.regent.it.mixed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.BrokerProbe;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.BrokerProbe;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.OperatorSteps;
+import io.regent.local.cluster.NodeName;
 import io.regent.testing.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,16 +2,16 @@ package io.regent.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.RegentLauncher;
-import io.regent.cli.node.Signal;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ActiveController;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.FailureSequences;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.RegentLauncher;
+import io.regent.local.process.Signal;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.testing.TestPorts;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.regent.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.BrokerJvm;
-import io.regent.cli.node.RegentLauncher;
 import io.regent.it.fixtures.ItCluster;
+import io.regent.local.node.BrokerJvm;
+import io.regent.local.node.RegentLauncher;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

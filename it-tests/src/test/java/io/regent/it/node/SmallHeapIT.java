@@ -2,10 +2,10 @@ package io.regent.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.BrokerJvm;
-import io.regent.cli.node.BrokerProbe;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.admin.connect.BrokerProbe;
 import io.regent.it.fixtures.NodeArguments;
+import io.regent.local.node.BrokerJvm;
+import io.regent.local.node.RegentLauncher;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,9 +2,7 @@ package io.regent.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.NodeStarter;
-import io.regent.cli.node.RegentLauncher;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.Certificates;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NodeArguments;
@@ -13,6 +11,8 @@ import io.regent.it.fixtures.PeerProcess.Result;
 import io.regent.it.fixtures.Settings;
 import io.regent.local.LocalAuthority;
 import io.regent.local.LocalAuthority.Validity;
+import io.regent.local.node.NodeStarter;
+import io.regent.local.node.RegentLauncher;
 import io.regent.testing.TestPorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -2,8 +2,8 @@ package io.regent.it.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ActiveController;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;

@@ -1,9 +1,9 @@
 package io.regent.it.random;
 
-import io.regent.cli.node.BrokerProbe;
-import io.regent.cli.node.Signal;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.BrokerProbe;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.lab.node.SlowDisks;
+import io.regent.local.process.Signal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.regent.it.random;
 
-import io.regent.cli.node.BrokerProbe;
+import io.regent.admin.connect.BrokerProbe;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.regent.it.random;
 
-import io.regent.cli.node.BrokerProbe;
-import io.regent.cli.node.Signal;
+import io.regent.admin.connect.BrokerProbe;
+import io.regent.local.process.Signal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

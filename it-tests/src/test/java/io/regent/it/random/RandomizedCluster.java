@@ -1,9 +1,7 @@
 package io.regent.it.random;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.BrokerProbe;
-import io.regent.cli.node.Signal;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.BrokerProbe;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.BrokerProxies;
 import io.regent.it.fixtures.Certificates;
 import io.regent.it.fixtures.Diagnostics;
@@ -11,6 +9,8 @@ import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.Settings;
 import io.regent.lab.node.SlowDisks;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.Signal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.regent.it.random;
 
-import io.regent.cli.node.Signal;
 import io.regent.lab.node.SlowDisks.Operation;
+import io.regent.local.process.Signal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.regent.it.random;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.znode.BadZnodeException;

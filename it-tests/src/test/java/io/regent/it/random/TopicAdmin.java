@@ -1,7 +1,7 @@
 package io.regent.it.random;
 
-import io.regent.cli.node.BrokerProbe;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.BrokerProbe;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.metadata.znode.TopicZnode;
 import java.io.IOException;
 import java.util.HashMap;

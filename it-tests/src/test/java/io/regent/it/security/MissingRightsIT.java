@@ -3,13 +3,13 @@ package io.regent.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.RegentJvm;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.RegentJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

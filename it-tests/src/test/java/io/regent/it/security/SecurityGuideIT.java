@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Splitter;
-import io.regent.cli.common.Home;
-import io.regent.cli.common.Shell;
+import io.regent.admin.common.Home;
+import io.regent.admin.common.Shell;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.LocalAuthority;

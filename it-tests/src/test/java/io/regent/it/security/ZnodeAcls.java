@@ -3,7 +3,7 @@ package io.regent.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.ItCluster;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;

@@ -2,12 +2,12 @@ package io.regent.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.RegentLauncher;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NodeArguments;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.it.fixtures.PeerProcess.Result;
+import io.regent.local.node.RegentLauncher;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

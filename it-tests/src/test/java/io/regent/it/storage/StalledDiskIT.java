@@ -3,15 +3,15 @@ package io.regent.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.admin.connect.ActiveController;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.it.fixtures.RunningPeer;
 import io.regent.lab.node.SlowDisks;
 import io.regent.lab.node.SlowDisks.Operation;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.RegentLauncher;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package io.regent.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.node.BrokerProbe;
+import io.regent.admin.connect.BrokerProbe;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

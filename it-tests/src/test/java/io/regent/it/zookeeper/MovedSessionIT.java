@@ -3,8 +3,8 @@ package io.regent.it.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.EnsembleTimes;
+import io.regent.admin.check.EnsembleTimes;
+import io.regent.admin.connect.ActiveController;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;

@@ -2,13 +2,13 @@ package io.regent.it.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.common.Home;
-import io.regent.cli.node.Signal;
+import io.regent.admin.common.Home;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,13 +2,13 @@ package io.regent.it.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.EnsembleTimes;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.admin.check.EnsembleTimes;
+import io.regent.admin.connect.ActiveController;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.ZooKeeperEnsemble;
 import io.regent.lab.node.SlowDisks;
+import io.regent.local.node.RegentLauncher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -2,12 +2,12 @@ package io.regent.it.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.Signal;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ActiveController;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.ZooKeeperEnsemble;
+import io.regent.local.process.Signal;
 import io.regent.metadata.znode.BrokerZnode;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.regent.cli;
 
+import io.regent.admin.common.CommandFailure;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.broker.config.PropertiesFile;
-import io.regent.cli.cluster.ClusterFiles;
 import io.regent.cli.common.BrokerArguments;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.container.Container;
+import io.regent.container.Container;
+import io.regent.local.cluster.ClusterFiles;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

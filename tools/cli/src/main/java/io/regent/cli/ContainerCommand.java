@@ -1,6 +1,6 @@
 package io.regent.cli;
 
-import io.regent.cli.container.KafkaTools;
+import io.regent.container.KafkaTools;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;

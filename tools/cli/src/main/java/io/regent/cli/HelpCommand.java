@@ -1,6 +1,6 @@
 package io.regent.cli;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.cli.common.Mistakes;
 import java.util.List;
 import picocli.CommandLine;

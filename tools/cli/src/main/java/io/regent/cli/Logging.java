@@ -1,6 +1,6 @@
 package io.regent.cli;
 
-import io.regent.cli.common.Home;
+import io.regent.admin.common.Home;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.regent.cli;
 
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Home;
 import io.regent.broker.StartupException;
 import io.regent.cli.common.CheckedOutput;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Home;
 import io.regent.cli.common.Mistakes;
 import io.regent.common.Printable;
 import java.io.File;

@@ -1,7 +1,7 @@
 package io.regent.cli;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ClassArchive;
+import io.regent.admin.common.CommandFailure;
+import io.regent.local.node.ClassArchive;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,19 +1,19 @@
 package io.regent.cli;
 
 import io.regent.cli.check.CheckCommand;
-import io.regent.cli.client.ConsumeCommand;
-import io.regent.cli.client.FeatureCommand;
-import io.regent.cli.client.GroupCommand;
-import io.regent.cli.client.HealthCommand;
-import io.regent.cli.client.ProduceCommand;
-import io.regent.cli.client.TopicCommand;
-import io.regent.cli.client.UserCommand;
 import io.regent.cli.cluster.ClusterCommand;
 import io.regent.cli.common.CommandProvider;
 import io.regent.cli.completion.CompletionCommand;
+import io.regent.cli.feature.FeatureCommand;
+import io.regent.cli.group.GroupCommand;
+import io.regent.cli.health.HealthCommand;
 import io.regent.cli.maintenance.MaintenanceCommand;
 import io.regent.cli.migrate.MigrateCommand;
+import io.regent.cli.records.ConsumeCommand;
+import io.regent.cli.records.ProduceCommand;
 import io.regent.cli.replicas.ReplicasCommand;
+import io.regent.cli.topic.TopicCommand;
+import io.regent.cli.user.UserCommand;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

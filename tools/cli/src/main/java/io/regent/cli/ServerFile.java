@@ -1,8 +1,8 @@
 package io.regent.cli;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Home;
-import io.regent.cli.common.InputFile;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Home;
+import io.regent.admin.common.InputFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 

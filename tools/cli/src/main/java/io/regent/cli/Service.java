@@ -1,7 +1,7 @@
 package io.regent.cli;
 
 import com.google.common.base.Throwables;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;

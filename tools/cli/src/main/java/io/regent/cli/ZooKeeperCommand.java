@@ -1,7 +1,7 @@
 package io.regent.cli;
 
-import io.regent.cli.node.ZooKeeperConfig;
-import io.regent.cli.node.ZooKeeperNode;
+import io.regent.local.node.ZooKeeperConfig;
+import io.regent.local.node.ZooKeeperNode;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -6,7 +6,6 @@ import com.tngtech.archunit.junit.ArchTest;
 import io.regent.testing.MainClasses;
 import io.regent.testing.PackageOrder;
 
-/** Code that starts nodes does not depend on commands. */
 @AnalyzeClasses(packages = "io.regent.cli", importOptions = MainClasses.class)
 class LayersTest {
 
@@ -15,15 +14,19 @@ class LayersTest {
         new PackageOrder(
                         "io.regent.cli.common",
                         "io.regent.cli.completion",
-                        "io.regent.cli.node",
                         "io.regent.cli.cluster",
                         "io.regent.cli.check",
                         "io.regent.cli.operations",
                         "io.regent.cli.client",
+                        "io.regent.cli.topic",
+                        "io.regent.cli.group",
+                        "io.regent.cli.user",
+                        "io.regent.cli.feature",
+                        "io.regent.cli.health",
+                        "io.regent.cli.records",
                         "io.regent.cli.migrate",
                         "io.regent.cli.replicas",
                         "io.regent.cli.maintenance",
-                        "io.regent.cli.container",
                         "io.regent.cli")
                 .check(classes);
     }

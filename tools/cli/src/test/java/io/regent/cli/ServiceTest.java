@@ -3,8 +3,8 @@ package io.regent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.admin.common.CommandFailure;
 import io.regent.broker.BrokerConfig;
-import io.regent.cli.common.CommandFailure;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;

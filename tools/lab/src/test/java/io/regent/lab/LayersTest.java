@@ -1,8 +1,15 @@
 package io.regent.lab;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import io.regent.cli.cluster.ClusterOptions;
 import io.regent.testing.MainClasses;
 import io.regent.testing.PackageOrder;
 
@@ -35,6 +42,16 @@ class LayersTest {
                         "io.regent.lab.rehearsal",
                         "io.regent.lab.warmup",
                         "io.regent.lab")
+                .check(classes);
+    }
+
+    @ArchTest
+    static void usesTheCommandLineOnlyToDefineItsOwnCommands(JavaClasses classes) {
+        noClasses()
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.regent.cli..")
+                        .and(resideOutsideOfPackage("io.regent.cli.common"))
+                        .and(not(type(ClusterOptions.class))))
                 .check(classes);
     }
 }

@@ -2,11 +2,11 @@ package io.regent.view;
 
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
+import io.regent.admin.reading.ClusterReadings;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.view.cluster.ClusterJson;
 import io.regent.view.metrics.BrokerMetricsText;
-import io.regent.view.reading.ClusterReadings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;

@@ -11,7 +11,6 @@ class LayersTest {
 
     @ArchTest
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
-        new PackageOrder("io.regent.view.reading", "io.regent.view.metrics", "io.regent.view.cluster", "io.regent.view")
-                .check(classes);
+        new PackageOrder("io.regent.view.metrics", "io.regent.view.cluster", "io.regent.view").check(classes);
     }
 }

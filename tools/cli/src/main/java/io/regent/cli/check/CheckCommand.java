@@ -1,5 +1,7 @@
 package io.regent.cli.check;
 
+import io.regent.admin.check.Check;
+import io.regent.admin.check.Report;
 import io.regent.cli.common.BrokerArguments;
 import io.regent.common.Printable;
 import io.regent.controller.election.fitness.Finding.Level;

@@ -1,7 +1,6 @@
 /**
- * This package implements {@code regent check}, which reads a cluster without changing it and reports what would happen
- * if a node joined.
+ * This package defines {@code regent check}.
  *
- * <p>Begin with {@code Check}, {@code Observation} and {@code TakeoverPreview}.
+ * <p>Begin with {@code CheckCommand}.
  */
 package io.regent.cli.check;

@@ -1,17 +1,21 @@
 package io.regent.cli.client;
 
 import com.google.common.base.Splitter;
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.common.ClientSettings;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Shell;
+import io.regent.admin.connect.ClientSettings;
+import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.connect.Destination;
+import io.regent.admin.output.Output;
 import io.regent.cli.common.CommandConfigOption;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Shell;
-import io.regent.cli.operations.Output;
+import io.regent.cli.common.GivenOptions;
 import io.regent.common.Printable;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.CommonClientConfigs;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,7 +45,7 @@ public final class ClientOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    boolean json() {
+    public boolean json() {
         return json;
     }
 
@@ -50,20 +54,23 @@ public final class ClientOptions {
     }
 
     /** Prints a line on standard error, where it cannot be mistaken for data. Any thread. */
-    void warn(String line) {
+    public void warn(String line) {
         spec.commandLine().getErr().println(spec.qualifiedName() + ": " + Printable.of(line));
     }
 
     /** @throws CommandFailure if these options name a cluster beside {@code --zookeeper} */
-    ClientSettings settingsForZooKeeper() {
+    public ClientSettings settingsForZooKeeper() {
         if (bootstrap != null || directory != null) {
             throw new CommandFailure("give only one of --zookeeper, --bootstrap-server and --dir");
         }
         return commandConfig.read().orElse(ClientSettings.NONE);
     }
 
+    /** @param local present if the destination is a local cluster */
+    public record Target(Destination destination, Optional<LocalCluster> local) {}
+
     /** @throws CommandFailure if the options name no cluster, or two */
-    Destination destination() {
+    public Target target() {
         if (bootstrap != null && directory != null) {
             throw new CommandFailure("give either --bootstrap-server or --dir, not both");
         }
@@ -71,25 +78,31 @@ public final class ClientOptions {
         ClientSettings settings = given.orElse(ClientSettings.NONE);
         String inFile = settings.kafka().get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
         if (bootstrap != null) {
-            return new Destination(
-                    Destination.parseAddresses("--bootstrap-server", bootstrap), settings, Optional.empty(), asTyped());
+            return new Target(
+                    new Destination(
+                            Destination.parseAddresses("--bootstrap-server", bootstrap), settings, Set.of(), asTyped()),
+                    Optional.empty());
         }
         if (inFile != null && directory == null) {
-            return new Destination(
-                    Destination.parseAddresses("bootstrap.servers in --command-config", inFile),
-                    settings,
-                    Optional.empty(),
-                    asTyped());
+            return new Target(
+                    new Destination(
+                            Destination.parseAddresses("bootstrap.servers in --command-config", inFile),
+                            settings,
+                            Set.of(),
+                            asTyped()),
+                    Optional.empty());
         }
         ClusterFiles files = LocalCluster.filesIn(Optional.ofNullable(directory));
         LocalCluster local = LocalCluster.find(files)
                 .orElseThrow(() -> new CommandFailure("there is no cluster in " + files.directory()
                         + "; name one with --bootstrap-server HOST:PORT or --dir, or start one with: " + upCommand()));
-        return new Destination(
-                Splitter.on(',').splitToList(local.bootstrap()),
-                given.orElseGet(local::clientSettings),
-                Optional.of(local),
-                asTyped());
+        return new Target(
+                new Destination(
+                        Splitter.on(',').splitToList(local.bootstrap()),
+                        given.orElseGet(local::clientSettings),
+                        local.state().brokerPorts().keySet(),
+                        asTyped()),
+                Optional.of(local));
     }
 
     /**
@@ -99,14 +112,14 @@ public final class ClientOptions {
      * @throws CommandFailure if no broker responds
      */
     public ClusterClient connect(Duration timeout) {
-        Destination destination = destination();
-        requireRunning(destination);
-        return ClusterClient.connect(destination, timeout);
+        Target target = target();
+        requireRunning(target);
+        return ClusterClient.connect(target.destination(), timeout);
     }
 
     /** Whatever listens on the ports of a stopped local cluster is another cluster, which the user has not named. */
-    void requireRunning(Destination destination) {
-        destination.local().ifPresent(local -> {
+    public void requireRunning(Target target) {
+        target.local().ifPresent(local -> {
             if (local.brokers().stream()
                     .noneMatch(broker -> local.stateOf(broker).alive())) {
                 throw new CommandFailure("no broker of the cluster in "
@@ -116,10 +129,10 @@ public final class ClientOptions {
     }
 
     private String upCommand() {
-        return Shell.regent("cluster up" + Shell.options(spec, "--dir"));
+        return Shell.regent("cluster up" + GivenOptions.of(spec, "--dir"));
     }
 
     private String asTyped() {
-        return Shell.options(spec, "--bootstrap-server", "--dir", "--command-config");
+        return GivenOptions.of(spec, "--bootstrap-server", "--dir", "--command-config");
     }
 }

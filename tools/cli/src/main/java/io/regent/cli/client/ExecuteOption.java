@@ -6,17 +6,17 @@ import picocli.CommandLine.Option;
  * {@code --execute} of the commands that otherwise only show what they would do. Filled by the command line; one
  * thread.
  */
-final class ExecuteOption {
+public final class ExecuteOption {
     /** The last line of a preview. */
     static final String HINT = "Nothing was changed. To make these changes, repeat the command with --execute.";
 
     /** The status of a change in a preview. */
-    static final String PLANNED = "planned";
+    public static final String PLANNED = "planned";
 
     @Option(names = "--execute", description = "Make the changes. Without it, the command only shows them.")
     private boolean isGiven;
 
-    boolean isGiven() {
+    public boolean isGiven() {
         return isGiven;
     }
 }

@@ -1,7 +1,7 @@
 package io.regent.cli.client;
 
 import com.google.common.collect.ImmutableMap;
-import io.regent.cli.operations.Output;
+import io.regent.admin.output.Output;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,22 +10,22 @@ import java.util.Map;
  * What a command has done to each of several topics, groups or users. One failure does not hide the other results. One
  * thread.
  */
-final class Outcomes {
+public final class Outcomes {
     private final List<String> lines = new ArrayList<>();
     private final List<Map<String, Object>> documents = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
     private final String field;
 
     /** @param field the name of the list in the JSON document */
-    Outcomes(String field) {
+    public Outcomes(String field) {
         this.field = field;
     }
 
-    void add(String name, String status, String line, Map<String, ?> details) {
+    public void add(String name, String status, String line, Map<String, ?> details) {
         add(name, status, List.of(line), details);
     }
 
-    void add(String name, String status, List<String> text, Map<String, ?> details) {
+    public void add(String name, String status, List<String> text, Map<String, ?> details) {
         lines.addAll(text);
         documents.add(ImmutableMap.<String, Object>builder()
                 .put("name", name)
@@ -34,20 +34,20 @@ final class Outcomes {
                 .buildOrThrow());
     }
 
-    void fail(String name, String reason) {
+    public void fail(String name, String reason) {
         failures.add(reason);
         documents.add(ImmutableMap.of("name", name, "status", "failed", "error", reason));
     }
 
     /** Adds a last line to the text, unless something has failed. */
-    void concludeIfSuccessful(String line) {
+    public void concludeIfSuccessful(String line) {
         if (failures.isEmpty()) {
             lines.add(line);
         }
     }
 
     /** Returns the exit code. */
-    int print(ClientOptions options) {
+    public int print(ClientOptions options) {
         if (documents.stream().anyMatch(document -> document.get("status").equals(ExecuteOption.PLANNED))) {
             lines.add(ExecuteOption.HINT);
         }

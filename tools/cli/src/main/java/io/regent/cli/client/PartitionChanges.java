@@ -3,9 +3,11 @@ package io.regent.cli.client;
 import com.google.common.base.CaseFormat;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.TextTable;
-import io.regent.cli.operations.Output;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.output.Cells;
+import io.regent.admin.output.Output;
+import io.regent.admin.output.TextTable;
+import io.regent.admin.topics.Selection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  * What a command would do, or has done, to each of several partitions. One failure does not hide the other results. One
  * thread.
  */
-final class PartitionChanges {
+public final class PartitionChanges {
     private static final String STATUS = "status";
 
     private final Map<TopicPartition, Map<String, Object>> rows = new TreeMap<>(Selection.BY_NAME);
@@ -30,7 +32,7 @@ final class PartitionChanges {
      * @param facts the fields of the JSON object, which are also the columns of the table. All partitions have the same
      *     ones
      */
-    void add(TopicPartition partition, boolean isNeeded, ImmutableMap<String, ?> facts) {
+    public void add(TopicPartition partition, boolean isNeeded, ImmutableMap<String, ?> facts) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("topic", partition.topic());
         row.put("partition", partition.partition());
@@ -39,22 +41,22 @@ final class PartitionChanges {
         rows.put(partition, row);
     }
 
-    void set(TopicPartition partition, String field, Object value) {
+    public void set(TopicPartition partition, String field, Object value) {
         rows.get(partition).put(field, value);
     }
 
-    void fail(TopicPartition partition, String reason) {
+    public void fail(TopicPartition partition, String reason) {
         set(partition, STATUS, "failed");
         errors.put(partition, reason);
     }
 
-    Set<TopicPartition> planned() {
+    public Set<TopicPartition> planned() {
         return Set.copyOf(Maps.filterValues(rows, row -> row.get(STATUS).equals(ExecuteOption.PLANNED))
                 .keySet());
     }
 
     /** @param await waits for the change of a planned partition, and throws {@link CommandFailure} if it has failed */
-    void complete(String status, Consumer<TopicPartition> await) {
+    public void complete(String status, Consumer<TopicPartition> await) {
         for (TopicPartition partition : planned()) {
             try {
                 await.accept(partition);
@@ -66,7 +68,7 @@ final class PartitionChanges {
     }
 
     /** Returns the exit code. */
-    int print(ClientOptions options, String title, List<String> warnings) {
+    public int print(ClientOptions options, String title, List<String> warnings) {
         Stream<List<String>> paragraphs = Stream.of(
                 List.of(title), table(), warnings, planned().isEmpty() ? List.of() : List.of(ExecuteOption.HINT));
         var documents = Maps.transformEntries(

@@ -1,8 +1,10 @@
 package io.regent.cli.client;
 
 import com.google.common.collect.Maps;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Units;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
+import io.regent.admin.topics.LogRanges;
+import io.regent.cli.common.UnitOptions;
 import io.regent.common.Printable;
 import java.time.Clock;
 import java.time.DateTimeException;
@@ -20,17 +22,17 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** A place in each partition of a topic, as a user names it. Immutable. */
-sealed interface Position {
+public sealed interface Position {
     /** For the help of an option. */
     String FORMS =
             "beginning, end, an offset, -N for N before the end, a time such as 2026-03-01T14:30, or an age such as 2h.";
 
     record Offset(long offset) implements Position {
-        static final Position BEGINNING = new Offset(0);
+        public static final Position BEGINNING = new Offset(0);
     }
 
     record BeforeEnd(long distance) implements Position {
-        static final Position END = new BeforeEnd(0);
+        public static final Position END = new BeforeEnd(0);
     }
 
     /** The first record whose timestamp is not before this time, or the end if there is none. */
@@ -140,7 +142,7 @@ sealed interface Position {
             }
             return word.equals("now")
                     ? clock.instant()
-                    : clock.instant().minus(Units.parseDuration(word.replaceFirst("^-| ago$", "")));
+                    : clock.instant().minus(UnitOptions.parseDuration(word.replaceFirst("^-| ago$", "")));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.regent.cli.client;
 
-import io.regent.cli.common.Units;
+import io.regent.cli.common.UnitOptions;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -21,7 +21,7 @@ public final class RequestTimeout {
             description = "How long to wait for a response of the cluster, such as 5s (default: 30s).")
     private Duration timeout = DEFAULT;
 
-    Duration get() {
+    public Duration get() {
         return timeout;
     }
 
@@ -29,7 +29,7 @@ public final class RequestTimeout {
     public static final class Converter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            Duration timeout = Units.parseDuration(text);
+            Duration timeout = UnitOptions.parseDuration(text);
             if (timeout.toMillis() < 1 || timeout.compareTo(MAX) > 0) {
                 throw new TypeConversionException("'" + text + "' is not between 1ms and 1d");
             }

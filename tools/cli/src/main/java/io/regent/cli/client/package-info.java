@@ -1,7 +1,6 @@
 /**
- * This package implements the commands for topics, records, groups, users, features, elections and health. They work as
- * clients of a Regent or Apache Kafka cluster.
+ * This package holds the options and the output that commands share which work as Kafka clients.
  *
- * <p>Begin with {@code ClusterClient}, {@code ProduceCommand} and {@code ClusterHealth}.
+ * <p>Begin with {@code ClientOptions}.
  */
 package io.regent.cli.client;

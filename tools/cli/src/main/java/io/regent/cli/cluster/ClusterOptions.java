@@ -1,9 +1,14 @@
 package io.regent.cli.cluster;
 
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Shell;
 import io.regent.cli.common.CommandConfigOption;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Shell;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.ClusterLock;
+import io.regent.local.cluster.ClusterState;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.RegentLauncher;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,15 @@
 package io.regent.cli.cluster;
 
 import com.google.common.collect.ImmutableMap;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.TextTable;
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.NodeProcess;
-import io.regent.cli.node.ProcessState;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ActiveController;
+import io.regent.admin.connect.ZooKeeperView;
+import io.regent.admin.output.TextTable;
 import io.regent.common.Printable;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.NodeProcess;
+import io.regent.local.process.ProcessState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

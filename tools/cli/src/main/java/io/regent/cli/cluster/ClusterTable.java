@@ -1,7 +1,9 @@
 package io.regent.cli.cluster;
 
-import io.regent.cli.common.TextTable;
-import io.regent.cli.node.ProcessState;
+import io.regent.admin.output.TextTable;
+import io.regent.local.cluster.ClientFiles;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.process.ProcessState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -1,5 +1,7 @@
 package io.regent.cli.cluster;
 
+import io.regent.local.cluster.ClusterLock;
+import io.regent.local.cluster.LocalCluster;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

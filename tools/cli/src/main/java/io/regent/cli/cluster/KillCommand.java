@@ -1,8 +1,12 @@
 package io.regent.cli.cluster;
 
 import com.google.common.collect.Maps;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.Signal;
+import io.regent.admin.common.CommandFailure;
+import io.regent.local.cluster.ClusterLock;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.cluster.Target;
+import io.regent.local.process.Signal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,12 @@ package io.regent.cli.cluster;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.common.Printable;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.LogTail;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.cluster.Target;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,13 @@
 package io.regent.cli.cluster;
 
-import io.regent.cli.common.Units;
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.ProcessState;
+import io.regent.admin.connect.ActiveController;
+import io.regent.cli.common.UnitOptions;
+import io.regent.local.cluster.ClusterLock;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.Target;
+import io.regent.local.process.ProcessState;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Comparator;
@@ -37,7 +42,7 @@ final class RestartCommand implements Runnable {
             names = "--timeout",
             paramLabel = "TIME",
             defaultValue = "5m",
-            converter = Units.DurationConverter.class,
+            converter = UnitOptions.DurationConverter.class,
             description =
                     "How long to wait for a broker to rejoin its ISRs, such as 30s (default: ${DEFAULT-VALUE}). Then no further node is stopped.")
     private Duration timeout;

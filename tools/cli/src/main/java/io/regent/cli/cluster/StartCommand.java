@@ -1,6 +1,11 @@
 package io.regent.cli.cluster;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
+import io.regent.local.cluster.ClusterLock;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.Target;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,7 +1,8 @@
 package io.regent.cli.cluster;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.JsonText;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.output.JsonText;
+import io.regent.local.cluster.LocalCluster;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,10 +1,19 @@
 package io.regent.cli.cluster;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Nearest;
-import io.regent.cli.common.Units;
-import io.regent.cli.node.ClassArchive;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Nearest;
+import io.regent.admin.common.Units;
 import io.regent.common.Printable;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.ClusterLock;
+import io.regent.local.cluster.ClusterOverrides;
+import io.regent.local.cluster.ClusterState;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.SettingChanges;
+import io.regent.local.cluster.SettingsCheck;
+import io.regent.local.node.ClassArchive;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,10 +40,8 @@ import picocli.CommandLine.Spec;
             "A stopped cluster restarts with its previous brokers, ports and overrides, except for the options given."
         })
 final class UpCommand implements Runnable {
-    static final int ZOOKEEPER_PORT = 2181;
-    static final int FIRST_PORT = 9092;
-
-    private static final ClusterState DEFAULT = ClusterState.planned(ZOOKEEPER_PORT, FIRST_PORT, 3);
+    private static final ClusterState DEFAULT =
+            ClusterState.planned(LocalCluster.DEFAULT_ZOOKEEPER_PORT, LocalCluster.DEFAULT_FIRST_PORT, 3);
     private static final int MAX_PORT = 65_535;
 
     /** More than one machine can run; guards against a typing error. */

@@ -1,5 +1,6 @@
 package io.regent.cli.common;
 
+import io.regent.admin.common.Home;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;

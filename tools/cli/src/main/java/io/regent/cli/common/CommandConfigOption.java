@@ -1,5 +1,7 @@
 package io.regent.cli.common;
 
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ClientSettings;
 import io.regent.common.Printable;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.regent.cli.common;
 
+import io.regent.admin.common.Nearest;
 import io.regent.common.Printable;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.regent.cli.common;
 
+import io.regent.admin.common.Nearest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,6 @@
 /**
- * This package holds code that several commands share: error reporting, tables, units, child processes and client
- * settings.
+ * This package holds the options that many commands share, and explains mistakes in a command line.
  *
- * <p>Begin with {@code CommandFailure}, {@code Processes} and {@code ClientSettings}.
+ * <p>Begin with {@code UnitOptions} and {@code Mistakes}.
  */
 package io.regent.cli.common;

@@ -1,9 +1,10 @@
 package io.regent.cli.maintenance;
 
+import io.regent.admin.maintenance.Verdict;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.output.Output;
 import io.regent.cli.operations.BrokerIds;
 import io.regent.cli.operations.ClusterAccess;
-import io.regent.cli.operations.OperatedCluster;
-import io.regent.cli.operations.Output;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,14 +1,16 @@
 package io.regent.cli.maintenance;
 
 import com.google.common.collect.Sets;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Units;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
+import io.regent.admin.maintenance.Handover;
+import io.regent.admin.maintenance.Verdict;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.operations.Polling;
+import io.regent.admin.output.Output;
+import io.regent.admin.output.ProgressLine;
 import io.regent.cli.operations.BrokerIds;
 import io.regent.cli.operations.ClusterAccess;
-import io.regent.cli.operations.OperatedCluster;
-import io.regent.cli.operations.Output;
-import io.regent.cli.operations.Polling;
-import io.regent.cli.operations.ProgressLine;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;

@@ -3,14 +3,16 @@ package io.regent.cli.maintenance;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Units;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
+import io.regent.admin.maintenance.Recovery;
+import io.regent.admin.operations.ClusterBrokers;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.operations.Polling;
+import io.regent.admin.output.Output;
+import io.regent.admin.output.ProgressLine;
 import io.regent.cli.operations.BrokerIds;
 import io.regent.cli.operations.ClusterAccess;
-import io.regent.cli.operations.OperatedCluster;
-import io.regent.cli.operations.Output;
-import io.regent.cli.operations.Polling;
-import io.regent.cli.operations.ProgressLine;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
@@ -78,7 +80,7 @@ final class LeaveCommand implements Callable<Integer> {
         Set<Integer> unmarked = Sets.difference(ids, marks.maintenance().keySet());
         Set<Integer> released = Sets.intersection(unmarked, Sets.difference(marks.drained(), marks.leftMaintenance()));
         if (!released.equals(unmarked)) {
-            BrokerIds.requireKnown(ids, cluster.image(marks));
+            ClusterBrokers.requireKnown(ids, cluster.image(marks));
         }
         return cluster.setMarks(stored, marks.withoutMaintenance(ids).withoutDrained(released))
                 ? Optional.of(released)

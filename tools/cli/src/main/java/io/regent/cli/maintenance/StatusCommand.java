@@ -1,13 +1,13 @@
 package io.regent.cli.maintenance;
 
 import com.google.common.collect.ImmutableMap;
-import io.regent.cli.common.TextTable;
-import io.regent.cli.common.Units;
-import io.regent.cli.operations.BrokerIds;
+import io.regent.admin.common.Units;
+import io.regent.admin.operations.ClusterBrokers;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.operations.PlanReport;
+import io.regent.admin.output.Output;
+import io.regent.admin.output.TextTable;
 import io.regent.cli.operations.ClusterAccess;
-import io.regent.cli.operations.OperatedCluster;
-import io.regent.cli.operations.Output;
-import io.regent.cli.operations.PlanReport;
 import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.ClusterImage;
@@ -96,8 +96,9 @@ final class StatusCommand implements Runnable {
         try (OperatedCluster cluster = access.open()) {
             OperationZnodes.Stored stored = cluster.readAfterTakeover(output);
             ClusterImage image = cluster.imageWithoutSilentBrokers(stored.marks());
-            List<Row> rows =
-                    BrokerIds.known(image).stream().map(id -> Row.of(id, image)).toList();
+            List<Row> rows = ClusterBrokers.known(image).stream()
+                    .map(id -> Row.of(id, image))
+                    .toList();
             output.result(
                     lines(stored, rows),
                     ImmutableMap.of(

@@ -1,8 +1,9 @@
 package io.regent.cli.maintenance;
 
-import io.regent.cli.common.Units;
-import io.regent.cli.operations.Output;
-import io.regent.cli.operations.Polling;
+import io.regent.admin.common.Units;
+import io.regent.admin.operations.Polling;
+import io.regent.admin.output.Output;
+import io.regent.cli.common.UnitOptions;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
@@ -12,7 +13,7 @@ final class TimeoutOption {
             names = "--timeout",
             paramLabel = "TIME",
             defaultValue = "10m",
-            converter = Units.DurationConverter.class,
+            converter = UnitOptions.DurationConverter.class,
             description =
                     "How long to wait, such as 30s (default: ${DEFAULT-VALUE}). Then the command says what is missing, and exits with 1.")
     private Duration timeout;

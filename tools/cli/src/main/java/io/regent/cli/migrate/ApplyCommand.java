@@ -1,7 +1,21 @@
 package io.regent.cli.migrate;
 
 import com.google.common.base.Joiner;
-import io.regent.cli.operations.Output;
+import io.regent.admin.output.Output;
+import io.regent.migration.DirectoryLocks;
+import io.regent.migration.DurableFiles;
+import io.regent.migration.Export;
+import io.regent.migration.KRaftNode;
+import io.regent.migration.LogChecks;
+import io.regent.migration.NewProperties;
+import io.regent.migration.NodeDirectories;
+import io.regent.migration.OldProperties;
+import io.regent.migration.Problem;
+import io.regent.migration.Quorum;
+import io.regent.migration.RetentionCheck;
+import io.regent.migration.StepReport;
+import io.regent.migration.StoredCluster;
+import io.regent.migration.StoredClusterReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

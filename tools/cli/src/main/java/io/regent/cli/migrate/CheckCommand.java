@@ -1,6 +1,17 @@
 package io.regent.cli.migrate;
 
-import io.regent.cli.operations.Output;
+import io.regent.admin.output.Output;
+import io.regent.migration.KRaftNode;
+import io.regent.migration.LogChecks;
+import io.regent.migration.MetadataRecords;
+import io.regent.migration.NewProperties;
+import io.regent.migration.NodeDirectories;
+import io.regent.migration.OldProperties;
+import io.regent.migration.Problem;
+import io.regent.migration.RetentionCheck;
+import io.regent.migration.StepReport;
+import io.regent.migration.StoredCluster;
+import io.regent.migration.StoredClusterReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,17 @@
 package io.regent.cli.migrate;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.operations.Output;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.output.Output;
+import io.regent.migration.DurableFiles;
+import io.regent.migration.Export;
+import io.regent.migration.MetadataRecords;
+import io.regent.migration.NewProperties;
+import io.regent.migration.OldProperties;
+import io.regent.migration.Problem;
+import io.regent.migration.Quorum;
+import io.regent.migration.StepReport;
+import io.regent.migration.StoredCluster;
+import io.regent.migration.StoredClusterReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,9 @@
 package io.regent.cli.migrate;
 
+import io.regent.admin.common.CommandFailure;
 import io.regent.broker.log.directory.DirectoryIdentity;
-import io.regent.cli.common.CommandFailure;
+import io.regent.migration.KRaftNode;
+import io.regent.migration.OldProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.regent.cli.migrate;
 
 import io.regent.broker.config.StoredPasswords;
+import io.regent.migration.OldProperties;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,11 @@
 package io.regent.cli.migrate;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.operations.Output;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.output.Output;
 import io.regent.common.ExceptionText;
+import io.regent.migration.DurableFiles;
+import io.regent.migration.OldProperties;
+import io.regent.migration.StepReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

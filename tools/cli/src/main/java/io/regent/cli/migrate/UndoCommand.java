@@ -1,7 +1,12 @@
 package io.regent.cli.migrate;
 
 import com.google.common.base.Joiner;
-import io.regent.cli.operations.Output;
+import io.regent.admin.output.Output;
+import io.regent.migration.DirectoryLocks;
+import io.regent.migration.KRaftNode;
+import io.regent.migration.NodeDirectories;
+import io.regent.migration.OldProperties;
+import io.regent.migration.StepReport;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

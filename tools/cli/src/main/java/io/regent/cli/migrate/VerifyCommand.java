@@ -1,10 +1,15 @@
 package io.regent.cli.migrate;
 
+import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.operations.Polling;
+import io.regent.admin.output.Output;
 import io.regent.cli.client.ClientOptions;
-import io.regent.cli.client.ClusterClient;
 import io.regent.cli.client.RequestTimeout;
-import io.regent.cli.operations.Output;
-import io.regent.cli.operations.Polling;
+import io.regent.migration.Export;
+import io.regent.migration.Problem;
+import io.regent.migration.RunningCluster;
+import io.regent.migration.StepReport;
+import io.regent.migration.Verification;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;

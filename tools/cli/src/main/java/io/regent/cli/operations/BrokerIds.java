@@ -1,12 +1,9 @@
 package io.regent.cli.operations;
 
-import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.common.Printable;
-import io.regent.metadata.ClusterImage;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import picocli.CommandLine.ITypeConverter;
@@ -42,25 +39,5 @@ public final class BrokerIds {
             throw new CommandFailure("no broker id is given");
         }
         return new TreeSet<>(ids);
-    }
-
-    /** The brokers that are live, have a replica or a mark, or are remembered by the controller. */
-    public static SortedSet<Integer> known(ClusterImage image) {
-        SortedSet<Integer> known = new TreeSet<>(image.brokers().keySet());
-        known.addAll(image.knownBrokers().brokers().keySet());
-        known.addAll(image.marks().maintenance().keySet());
-        known.addAll(image.marks().drained());
-        image.topics().forEach(topic -> known.addAll(topic.brokers()));
-        return known;
-    }
-
-    /** @throws CommandFailure naming those that are not {@link #known} */
-    public static void requireKnown(SortedSet<Integer> ids, ClusterImage image) {
-        SortedSet<Integer> known = known(image);
-        Set<Integer> unknown = Sets.difference(ids, known);
-        if (!unknown.isEmpty()) {
-            throw new CommandFailure("unknown " + Output.brokers(unknown) + "; the cluster has "
-                    + (known.isEmpty() ? "none" : Output.brokers(known)));
-        }
     }
 }

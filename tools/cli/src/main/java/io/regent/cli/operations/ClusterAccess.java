@@ -1,11 +1,13 @@
 package io.regent.cli.operations;
 
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.common.ClientSettings;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ClientSettings;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.output.Output;
 import io.regent.cli.common.CommandConfigOption;
-import io.regent.cli.common.CommandFailure;
 import io.regent.common.Printable;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;

@@ -1,7 +1,6 @@
 /**
- * This package holds code that the plan and maintenance commands share: the connection to a running cluster, polling
- * and output.
+ * This package holds the options that the plan and maintenance commands share.
  *
- * <p>Begin with {@code ClusterAccess}, {@code OperatedCluster} and {@code PlanWatch}.
+ * <p>Begin with {@code ClusterAccess}.
  */
 package io.regent.cli.operations;

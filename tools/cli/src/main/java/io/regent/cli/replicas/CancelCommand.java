@@ -1,11 +1,12 @@
 package io.regent.cli.replicas;
 
-import io.regent.cli.common.Units;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.operations.PlanReport;
+import io.regent.admin.operations.PlanWatch;
+import io.regent.admin.output.Output;
+import io.regent.admin.replicas.PlanControl;
+import io.regent.cli.common.UnitOptions;
 import io.regent.cli.operations.ClusterAccess;
-import io.regent.cli.operations.OperatedCluster;
-import io.regent.cli.operations.Output;
-import io.regent.cli.operations.PlanReport;
-import io.regent.cli.operations.PlanWatch;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.PlanHead;
 import java.time.Duration;
@@ -31,7 +32,7 @@ final class CancelCommand implements Callable<Integer> {
             names = "--timeout",
             paramLabel = "TIME",
             defaultValue = "2m",
-            converter = Units.DurationConverter.class,
+            converter = UnitOptions.DurationConverter.class,
             description = "How long to wait for the controller, such as 30s (default: ${DEFAULT-VALUE}).")
     private Duration timeout;
 

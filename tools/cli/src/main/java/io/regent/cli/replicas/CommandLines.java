@@ -1,6 +1,7 @@
 package io.regent.cli.replicas;
 
-import io.regent.cli.common.Shell;
+import io.regent.admin.common.Shell;
+import io.regent.cli.common.GivenOptions;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,6 +15,6 @@ final class CommandLines {
         return Stream.of(words)
                 .map(Shell::quoted)
                 .collect(Collectors.joining(
-                        " ", "regent replicas ", Shell.options(running, "--zookeeper", "--dir", "--command-config")));
+                        " ", "regent replicas ", GivenOptions.of(running, "--zookeeper", "--dir", "--command-config")));
     }
 }

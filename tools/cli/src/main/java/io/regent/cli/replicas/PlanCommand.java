@@ -1,7 +1,10 @@
 package io.regent.cli.replicas;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Units;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.replicas.JsonFile;
+import io.regent.admin.replicas.PlanInput;
+import io.regent.admin.replicas.PlanWriter;
+import io.regent.cli.common.UnitOptions;
 import io.regent.cli.operations.ClusterAccess;
 import io.regent.common.Printable;
 import io.regent.controller.core.planner.Goal;
@@ -34,7 +37,7 @@ final class PlanCommand implements Callable<Integer> {
     @Option(
             names = "--rate",
             paramLabel = "RATE",
-            converter = Units.RateConverter.class,
+            converter = UnitOptions.RateConverter.class,
             description =
                     "The bytes per second for each broker with which the time is estimated, such as 1GB (default: 50MB).")
     private long bytesPerSecond = PlanHead.DEFAULT_BYTES_PER_SECOND;
@@ -58,7 +61,7 @@ final class PlanCommand implements Callable<Integer> {
     public Integer call() {
         requireValidOptions();
         access.warnOfRateInBits();
-        PlanSource.Loaded loaded = load();
+        PlanInput loaded = load();
         Goal goal = goals.goal(loaded.layout());
         Proposal proposal = Planner.plan(loaded.layout(), goal);
         if (out != null) {
@@ -93,11 +96,11 @@ final class PlanCommand implements Callable<Integer> {
         return source.reads(out) ? Optional.of("it is an input of this command") : Optional.empty();
     }
 
-    private PlanSource.Loaded load() {
-        PlanSource.Loaded found = source.load(access, goals.drain(), goals.measure());
+    private PlanInput load() {
+        PlanInput found = source.load(access, goals.drain(), goals.measure());
         List<String> warnings = new ArrayList<>(found.warnings());
         risks.accepted().forEach(risk -> warnings.add("It is accepted that " + risk.consequence() + "."));
-        return new PlanSource.Loaded(
+        return new PlanInput(
                 goals.emptyingReplaced(found.layout()).accepting(risks.accepted()), found.drain(), warnings);
     }
 

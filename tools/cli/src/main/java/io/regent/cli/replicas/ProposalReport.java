@@ -5,15 +5,16 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import io.regent.cli.common.TextTable;
-import io.regent.cli.common.Units;
-import io.regent.cli.operations.Output;
+import io.regent.admin.common.Units;
+import io.regent.admin.output.JsonValues;
+import io.regent.admin.output.Output;
+import io.regent.admin.output.TextTable;
+import io.regent.admin.replicas.PlanInput;
 import io.regent.common.Printable;
 import io.regent.controller.core.planner.Goal;
 import io.regent.controller.core.planner.Layout;
 import io.regent.controller.core.planner.Proposal;
 import io.regent.metadata.PartitionId;
-import io.regent.view.cluster.JsonValues;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,8 +32,7 @@ import java.util.function.Function;
  *
  * @param saved empty for a dry run
  */
-record ProposalReport(
-        PlanSource.Loaded source, Goal goal, Proposal proposal, long bytesPerSecond, Optional<Saved> saved) {
+record ProposalReport(PlanInput source, Goal goal, Proposal proposal, long bytesPerSecond, Optional<Saved> saved) {
     /** Enough to recognize the topics; the JSON has all. */
     private static final int MAX_EXAMPLES = 5;
 

@@ -2,12 +2,12 @@ package io.regent.cli.replicas;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
+import io.regent.admin.operations.ClusterBrokers;
+import io.regent.admin.operations.OperatedCluster;
 import io.regent.cli.operations.BrokerIds;
 import io.regent.cli.operations.ClusterAccess;
-import io.regent.cli.operations.OperatedCluster;
 import io.regent.metadata.BrokerMarks;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,14 +25,7 @@ final class ReleaseCommand implements Runnable {
     public void run() {
         SortedSet<Integer> ids = brokers.get();
         try (OperatedCluster cluster = access.open()) {
-            BrokerMarks before = cluster.update(stored -> {
-                if (!stored.marks().drained().containsAll(ids)) {
-                    BrokerIds.requireKnown(ids, cluster.image(stored.marks()));
-                }
-                return cluster.setMarks(stored, stored.marks().withoutDrained(ids))
-                        ? Optional.of(stored.marks())
-                        : Optional.empty();
-            });
+            BrokerMarks before = ClusterBrokers.release(ids, cluster);
             List<String> lines = ids.stream()
                     .map(id -> "Broker " + id
                             + (before.isDrained(id) ? " is released, and may get new replicas." : " is not drained."))

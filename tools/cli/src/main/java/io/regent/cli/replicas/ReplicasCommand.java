@@ -1,6 +1,5 @@
 package io.regent.cli.replicas;
 
-import io.regent.cli.client.ElectCommand;
 import io.regent.cli.common.Mistakes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

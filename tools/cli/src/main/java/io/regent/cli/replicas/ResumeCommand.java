@@ -1,12 +1,13 @@
 package io.regent.cli.replicas;
 
 import com.google.common.collect.Sets;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Units;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.operations.PlanRate;
+import io.regent.admin.operations.PlanReport;
+import io.regent.admin.replicas.PlanControl;
+import io.regent.cli.common.UnitOptions;
 import io.regent.cli.operations.ClusterAccess;
-import io.regent.cli.operations.OperatedCluster;
-import io.regent.cli.operations.PlanRate;
-import io.regent.cli.operations.PlanReport;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.PlanHead;
 import java.util.Optional;
@@ -60,7 +61,7 @@ final class ResumeCommand implements Runnable {
 
     private static OptionalLong limit(String text) {
         try {
-            return new Units.LimitConverter().convert(text);
+            return new UnitOptions.LimitConverter().convert(text);
         } catch (TypeConversionException e) {
             throw new CommandFailure("invalid --rate: " + e.getMessage(), e);
         }

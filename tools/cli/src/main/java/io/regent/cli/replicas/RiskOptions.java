@@ -1,9 +1,9 @@
 package io.regent.cli.replicas;
 
 import com.google.common.collect.Sets;
+import io.regent.admin.output.JsonValues;
 import io.regent.common.Printable;
 import io.regent.metadata.PlanHead;
-import io.regent.view.cluster.JsonValues;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;

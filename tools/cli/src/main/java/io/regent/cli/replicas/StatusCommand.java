@@ -1,9 +1,9 @@
 package io.regent.cli.replicas;
 
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.operations.PlanReport;
+import io.regent.admin.output.Output;
 import io.regent.cli.operations.ClusterAccess;
-import io.regent.cli.operations.OperatedCluster;
-import io.regent.cli.operations.Output;
-import io.regent.cli.operations.PlanReport;
 import io.regent.controller.zk.shared.OperationZnodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.admin.check.ZooKeeperRights;
+import io.regent.admin.connect.Reads;
 import io.regent.cli.check.CheckedCluster.Result;
-import io.regent.cli.common.Reads;
 import io.regent.controller.core.decision.Reason;
 import io.regent.controller.core.decision.WriteLimits;
 import io.regent.controller.election.fitness.Finding;

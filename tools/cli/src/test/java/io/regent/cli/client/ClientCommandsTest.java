@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.CharMatcher;
+import io.regent.admin.connect.Background;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
+import io.regent.cli.records.Clients;
 import io.regent.testing.TestPorts;
 import java.io.BufferedReader;
 import java.io.IOException;

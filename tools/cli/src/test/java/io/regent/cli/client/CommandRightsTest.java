@@ -3,11 +3,12 @@ package io.regent.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.admin.connect.ClientSettings;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
-import io.regent.cli.common.ClientSettings;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
+import io.regent.cli.records.Clients;
 import io.regent.testing.TestPorts;
 import io.regent.zk.server.InProcessServer;
 import java.io.IOException;

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.ClusterState;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.NodeProcess;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
+import io.regent.cli.records.Clients;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.ClusterState;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.NodeProcess;
 import io.regent.testing.Tables;
 import io.regent.testing.TestPorts;
 import java.io.IOException;

@@ -3,8 +3,9 @@ package io.regent.cli.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.admin.common.Home;
 import io.regent.cli.Main;
-import io.regent.cli.common.Home;
+import io.regent.local.cluster.ClusterState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,9 +3,14 @@ package io.regent.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.admin.common.CommandFailure;
 import io.regent.local.LocalSecurity;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.ClusterOverrides;
+import io.regent.local.cluster.ClusterState;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.RegentLauncher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

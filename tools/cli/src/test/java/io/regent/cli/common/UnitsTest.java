@@ -3,6 +3,7 @@ package io.regent.cli.common;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.admin.common.Units;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,13 +22,13 @@ class UnitsTest {
         "2Mi,2097152"
     })
     void ratesAreDecimalUnlessTheUnitIsBinary(String text, long bytes) {
-        assertThat(Units.parseRate(text)).isEqualTo(bytes);
+        assertThat(UnitOptions.parseRate(text)).isEqualTo(bytes);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "0", "-5MB", "1,5GB", "1.000", "50Mbit", "50Mbps", "MB", "1e6", "99999999PB", "none"})
     void anAmbiguousOrImpossibleRateIsRefused(String text) {
-        assertThatThrownBy(() -> Units.parseRate(text))
+        assertThatThrownBy(() -> UnitOptions.parseRate(text))
                 .isInstanceOf(TypeConversionException.class)
                 .hasMessageContaining("'" + text + "'");
     }
@@ -35,13 +36,13 @@ class UnitsTest {
     @ParameterizedTest
     @CsvSource({"0,0", "500ms,500", "30s,30000", "5m,300000", "5 min,300000", "1h30m,5400000", "1.5d,129600000"})
     void durationsAddTheirParts(String text, long ms) {
-        assertThat(Units.parseDuration(text)).isEqualTo(Duration.ofMillis(ms));
+        assertThat(UnitOptions.parseDuration(text)).isEqualTo(Duration.ofMillis(ms));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "30", "-1s", "5m3", "soon", "999999999d"})
     void aDurationWithoutUnitOrBoundIsRefused(String text) {
-        assertThatThrownBy(() -> Units.parseDuration(text)).isInstanceOf(TypeConversionException.class);
+        assertThatThrownBy(() -> UnitOptions.parseDuration(text)).isInstanceOf(TypeConversionException.class);
     }
 
     @ParameterizedTest

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.regent.cli.common.ClientSettings;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ClientSettings;
+import io.regent.admin.connect.ZooKeeperView;
+import io.regent.admin.operations.OperatedCluster;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
-import io.regent.cli.operations.OperatedCluster;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.operations.PlanReport;
+import io.regent.admin.operations.PlanWatch;
+import io.regent.admin.output.Output;
 import io.regent.cli.operations.CommandCluster;
-import io.regent.cli.operations.OperatedCluster;
-import io.regent.cli.operations.Output;
-import io.regent.cli.operations.PlanReport;
-import io.regent.cli.operations.PlanWatch;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;

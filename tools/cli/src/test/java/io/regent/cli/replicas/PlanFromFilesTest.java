@@ -3,6 +3,9 @@ package io.regent.cli.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.regent.admin.replicas.PlanWriter;
+import io.regent.admin.replicas.Reassignment;
+import io.regent.admin.replicas.ReassignmentReader;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;

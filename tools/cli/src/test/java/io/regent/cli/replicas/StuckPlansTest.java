@@ -3,6 +3,7 @@ package io.regent.cli.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.admin.replicas.PlanWriter;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.Assignment;

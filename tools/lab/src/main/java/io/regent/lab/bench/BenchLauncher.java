@@ -1,7 +1,7 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.node.NodeLauncher;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.local.node.NodeLauncher;
+import io.regent.local.node.RegentLauncher;
 import java.nio.file.Path;
 import java.util.List;
 

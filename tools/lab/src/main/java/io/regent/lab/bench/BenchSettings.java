@@ -1,6 +1,6 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.node.BrokerJvm;
+import io.regent.local.node.BrokerJvm;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

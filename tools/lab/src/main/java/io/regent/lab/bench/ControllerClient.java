@@ -1,7 +1,7 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.BrokerProbe;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.BrokerProbe;
 import io.regent.lab.bench.broker.BenchBroker;
 import io.regent.metadata.PartitionState;
 import java.io.IOException;

@@ -1,12 +1,9 @@
 package io.regent.lab.bench;
 
-import static io.regent.cli.common.CommandFailure.requireWithin;
+import static io.regent.admin.common.CommandFailure.requireWithin;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Units;
-import io.regent.cli.node.ClassArchive;
-import io.regent.cli.node.NodeLauncher;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.admin.common.CommandFailure;
+import io.regent.cli.common.UnitOptions;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.bench.broker.HarnessWarmUp;
 import io.regent.lab.node.KafkaJars;
@@ -15,6 +12,9 @@ import io.regent.lab.report.JsonRenderer;
 import io.regent.lab.report.Report;
 import io.regent.lab.report.ReportFiles;
 import io.regent.lab.report.TextRenderer;
+import io.regent.local.node.ClassArchive;
+import io.regent.local.node.NodeLauncher;
+import io.regent.local.node.RegentLauncher;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -93,9 +93,9 @@ public final class ControllerCommand implements Runnable {
     @Option(
             names = "--standby",
             paramLabel = "TIME",
-            converter = Units.SecondsConverter.class,
+            converter = UnitOptions.SecondsConverter.class,
             defaultValue = "15",
-            description = "How long a standby runs before it takes over (default: 15s)." + Units.SECONDS_HELP)
+            description = "How long a standby runs before it takes over (default: 15s)." + UnitOptions.SECONDS_HELP)
     private Duration standby;
 
     @Option(

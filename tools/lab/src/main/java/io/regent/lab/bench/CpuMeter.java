@@ -1,8 +1,8 @@
 package io.regent.lab.bench;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.ProcessTable;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.ProcessTable;
 import java.lang.management.ManagementFactory;
 
 /**

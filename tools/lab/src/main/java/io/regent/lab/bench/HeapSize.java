@@ -1,6 +1,7 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.common.Units;
+import io.regent.admin.common.Units;
+import io.regent.cli.common.UnitOptions;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -17,7 +18,7 @@ final class HeapSize implements ITypeConverter<String> {
     @Override
     public String convert(String text) {
         boolean isOfJvm = text.matches("\\d+[kmgtKMGT]");
-        long bytes = Units.parseSize(isOfJvm ? text + "i" : text);
+        long bytes = UnitOptions.parseSize(isOfJvm ? text + "i" : text);
         if (bytes < MIN_BYTES) {
             throw new TypeConversionException(
                     "a heap of " + Units.bytes(bytes) + " is too small; write it as in 512MB or 4G");

@@ -1,8 +1,8 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Processes;
-import io.regent.cli.node.RegentJvm;
+import io.regent.admin.common.CommandFailure;
+import io.regent.local.node.RegentJvm;
+import io.regent.local.process.Processes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.ClusterState;
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.cluster.Readiness;
-import io.regent.cli.common.CleanUp;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.NodeLauncher;
-import io.regent.cli.node.Signal;
+import io.regent.admin.common.CommandFailure;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.ClusterState;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.cluster.Readiness;
+import io.regent.local.node.NodeLauncher;
+import io.regent.local.process.CleanUp;
+import io.regent.local.process.Signal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.bench.broker.StateRequest;
 import io.regent.metadata.PartitionId;

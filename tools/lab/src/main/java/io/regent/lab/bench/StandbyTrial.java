@@ -1,8 +1,8 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.ProcessTable;
 import io.regent.lab.bench.broker.BenchBroker;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.ProcessTable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;

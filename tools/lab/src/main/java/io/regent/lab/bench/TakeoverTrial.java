@@ -1,8 +1,8 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.cluster.NodeName;
 import io.regent.lab.bench.broker.BenchBroker;
 import io.regent.lab.bench.broker.StateRequest;
+import io.regent.local.cluster.NodeName;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.BitSet;

@@ -1,12 +1,12 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.NodeLauncher;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.bench.broker.BenchBroker;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.bench.broker.Sessions;
 import io.regent.local.FreePorts;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.NodeLauncher;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,6 +1,6 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.node.NodeBeans;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,11 +1,11 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.NodeLauncher;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.bench.broker.BenchBroker;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.node.ProcessMemory;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.NodeLauncher;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;

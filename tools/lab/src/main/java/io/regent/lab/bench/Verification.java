@@ -1,6 +1,6 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.bench.broker.BenchBroker;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.bench.broker.StateRequest;

@@ -1,6 +1,6 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

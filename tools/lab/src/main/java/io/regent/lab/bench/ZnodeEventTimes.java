@@ -1,6 +1,6 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.regent.lab.bench;
 
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.FinalizedFeatures;

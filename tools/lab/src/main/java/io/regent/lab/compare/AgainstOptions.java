@@ -1,8 +1,8 @@
 package io.regent.lab.compare;
 
-import io.regent.cli.common.ClientSettings;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ClientSettings;
 import io.regent.cli.common.CommandConfigOption;
-import io.regent.cli.common.CommandFailure;
 import io.regent.lab.drill.fault.FailureRules;
 import io.regent.lab.drill.load.DrillClients;
 import io.regent.lab.drill.system.ExternalCluster;

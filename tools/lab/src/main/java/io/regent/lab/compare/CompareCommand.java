@@ -1,10 +1,8 @@
 package io.regent.lab.compare;
 
-import static io.regent.cli.common.CommandFailure.requireWithin;
+import static io.regent.admin.common.CommandFailure.requireWithin;
 
-import io.regent.cli.common.CleanUp;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ClassArchive;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.bench.ControllerCommand;
 import io.regent.lab.drill.FailoverCommand;
 import io.regent.lab.drill.SystemOptions;
@@ -13,6 +11,8 @@ import io.regent.lab.report.Report;
 import io.regent.lab.report.ReportFiles;
 import io.regent.lab.report.TextRenderer;
 import io.regent.lab.traffic.TrafficCommand;
+import io.regent.local.node.ClassArchive;
+import io.regent.local.process.CleanUp;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,8 @@
 package io.regent.lab.compare;
 
-import static io.regent.cli.common.CommandFailure.requireWithin;
+import static io.regent.admin.common.CommandFailure.requireWithin;
 
-import io.regent.cli.common.Units;
-import io.regent.cli.node.ClassArchive;
+import io.regent.cli.common.UnitOptions;
 import io.regent.lab.drill.system.DrilledSystem;
 import io.regent.lab.drill.system.KafkaMode;
 import io.regent.lab.group.GroupCrowd;
@@ -12,6 +11,7 @@ import io.regent.lab.report.Numbers;
 import io.regent.lab.report.Report;
 import io.regent.lab.report.ReportFiles;
 import io.regent.lab.report.TextRenderer;
+import io.regent.local.node.ClassArchive;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,9 +72,9 @@ final class CompareGroupsCommand implements Runnable {
     @Option(
             names = "--hold",
             paramLabel = "TIME",
-            converter = Units.SecondsConverter.class,
+            converter = UnitOptions.SecondsConverter.class,
             defaultValue = "10",
-            description = "How long the assigned members send heartbeats (default: 10s)." + Units.SECONDS_HELP)
+            description = "How long the assigned members send heartbeats (default: 10s)." + UnitOptions.SECONDS_HELP)
     private Duration hold;
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "1", description = "Number of rounds (default: 1).")

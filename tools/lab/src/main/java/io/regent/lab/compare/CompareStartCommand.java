@@ -1,14 +1,14 @@
 package io.regent.lab.compare;
 
-import static io.regent.cli.common.CommandFailure.requireWithin;
+import static io.regent.admin.common.CommandFailure.requireWithin;
 
-import io.regent.cli.common.Units;
-import io.regent.cli.node.BrokerJvm;
-import io.regent.cli.node.ClassArchive;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.cli.common.UnitOptions;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;
 import io.regent.lab.report.TextRenderer;
+import io.regent.local.node.BrokerJvm;
+import io.regent.local.node.ClassArchive;
+import io.regent.local.node.RegentLauncher;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -47,9 +47,9 @@ final class CompareStartCommand implements Runnable {
     @Option(
             names = "--idle",
             paramLabel = "TIME",
-            converter = Units.SecondsConverter.class,
+            converter = UnitOptions.SecondsConverter.class,
             defaultValue = "5",
-            description = "How long a broker idles before its memory is read (default: 5s)." + Units.SECONDS_HELP)
+            description = "How long a broker idles before its memory is read (default: 5s)." + UnitOptions.SECONDS_HELP)
     private Duration idle;
 
     @Option(

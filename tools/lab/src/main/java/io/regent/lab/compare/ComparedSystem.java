@@ -1,6 +1,6 @@
 package io.regent.lab.compare;
 
-import io.regent.cli.node.NodeLauncher;
+import io.regent.local.node.NodeLauncher;
 
 /**
  * A system in the comparison.

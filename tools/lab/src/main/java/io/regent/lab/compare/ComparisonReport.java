@@ -2,7 +2,7 @@ package io.regent.lab.compare;
 
 import static io.regent.lab.report.Html.tag;
 
-import io.regent.cli.node.ActiveController;
+import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.report.DrillReport;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.FailoverReport;

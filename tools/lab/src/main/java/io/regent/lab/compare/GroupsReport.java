@@ -1,7 +1,7 @@
 package io.regent.lab.compare;
 
 import com.google.common.collect.Multimaps;
-import io.regent.cli.common.Units;
+import io.regent.admin.common.Units;
 import io.regent.lab.group.GroupCrowd;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;

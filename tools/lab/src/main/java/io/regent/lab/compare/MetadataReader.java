@@ -1,9 +1,9 @@
 package io.regent.lab.compare;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.BrokerProbe;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ActiveController;
+import io.regent.admin.connect.BrokerProbe;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.node.KafkaClients;

@@ -1,8 +1,8 @@
 package io.regent.lab.compare;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.regent.cli.common.TemporaryDirectory;
 import io.regent.local.FreePorts;
+import io.regent.local.process.TemporaryDirectory;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.regent.lab.compare;
 
-import io.regent.cli.common.Units;
+import io.regent.admin.common.Units;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
 import io.regent.lab.report.Report;

@@ -1,14 +1,14 @@
 package io.regent.lab.compare;
 
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.common.ClientSettings;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.BrokerProbe;
-import io.regent.cli.node.ProcessTable;
-import io.regent.cli.node.Signal;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.BrokerProbe;
+import io.regent.admin.connect.ClientSettings;
 import io.regent.lab.node.KafkaClients;
 import io.regent.lab.node.ProcessMemory;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.ProcessTable;
+import io.regent.local.process.Signal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,17 +1,17 @@
 package io.regent.lab.compare;
 
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.ClusterState;
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.cluster.Readiness;
-import io.regent.cli.common.CleanUp;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.TemporaryDirectory;
-import io.regent.cli.node.RegentLauncher;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.lab.drill.system.BoundLauncher;
 import io.regent.local.FreePorts;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.ClusterState;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.cluster.Readiness;
+import io.regent.local.node.RegentLauncher;
+import io.regent.local.process.CleanUp;
+import io.regent.local.process.TemporaryDirectory;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package io.regent.lab.compare;
 
-import io.regent.cli.node.ActiveController;
+import io.regent.admin.connect.ActiveController;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;

@@ -1,7 +1,6 @@
 package io.regent.lab.compare;
 
-import io.regent.cli.common.CleanUp;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.drill.Drill;
 import io.regent.lab.drill.DrillPlan;
 import io.regent.lab.drill.load.Workload;
@@ -10,6 +9,7 @@ import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.system.DrilledSystem;
 import io.regent.lab.drill.system.OwnCluster;
+import io.regent.local.process.CleanUp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.regent.lab.drill;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.drill.application.Application;
 import io.regent.lab.drill.application.ApplicationResult;
 import io.regent.lab.drill.application.ClientProfile;

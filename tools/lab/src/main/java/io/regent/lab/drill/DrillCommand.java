@@ -1,12 +1,9 @@
 package io.regent.lab.drill;
 
-import io.regent.cli.cluster.SettingsCheck;
-import io.regent.cli.common.CleanUp;
-import io.regent.cli.common.ClientSettings;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ClientSettings;
 import io.regent.cli.common.CommandConfigOption;
-import io.regent.cli.common.CommandFailure;
 import io.regent.cli.common.Mistakes;
-import io.regent.cli.node.ClassArchive;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.load.Workload;
@@ -19,6 +16,9 @@ import io.regent.lab.drill.system.ExternalCluster;
 import io.regent.lab.drill.system.KafkaMode;
 import io.regent.lab.report.Invocation;
 import io.regent.lab.report.ReportFiles;
+import io.regent.local.cluster.SettingsCheck;
+import io.regent.local.node.ClassArchive;
+import io.regent.local.process.CleanUp;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;

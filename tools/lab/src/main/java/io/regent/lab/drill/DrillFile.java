@@ -1,8 +1,8 @@
 package io.regent.lab.drill;
 
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.SavedText;
 import io.regent.broker.config.PropertiesFile;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.SavedText;
 import io.regent.common.Printable;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.regent.lab.drill;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,11 +1,11 @@
 package io.regent.lab.drill;
 
-import static io.regent.cli.common.CommandFailure.requireWithin;
+import static io.regent.admin.common.CommandFailure.requireWithin;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Units;
-import io.regent.cli.node.EnsembleTimes;
+import io.regent.admin.check.EnsembleTimes;
+import io.regent.admin.common.CommandFailure;
+import io.regent.cli.common.UnitOptions;
 import io.regent.lab.drill.application.ClientProfile;
 import io.regent.lab.drill.application.Past;
 import io.regent.lab.drill.fault.Fault;
@@ -134,9 +134,9 @@ final class DrillOptions {
     @Option(
             names = "--patience",
             paramLabel = "TIME",
-            converter = Units.SecondsConverter.class,
+            converter = UnitOptions.SecondsConverter.class,
             defaultValue = "120",
-            description = "How long to wait for the cluster to recover (default: 2m)." + Units.SECONDS_HELP)
+            description = "How long to wait for the cluster to recover (default: 2m)." + UnitOptions.SECONDS_HELP)
     private Duration patience;
 
     @Option(names = "--secure", description = SystemOptions.SECURE)

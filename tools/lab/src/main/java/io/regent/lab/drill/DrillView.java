@@ -1,6 +1,6 @@
 package io.regent.lab.drill;
 
-import io.regent.cli.common.Home;
+import io.regent.admin.common.Home;
 import io.regent.lab.drill.load.WriteLedger;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.TimelineEvent;

@@ -1,7 +1,7 @@
 package io.regent.lab.drill;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.system.Ensemble;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.regent.lab.drill;
 
-import io.regent.cli.node.ClassArchive;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.FailoverReport;
 import io.regent.lab.drill.report.FailoverResult;
@@ -11,6 +10,7 @@ import io.regent.lab.report.Invocation;
 import io.regent.lab.report.Report;
 import io.regent.lab.report.ReportFiles;
 import io.regent.lab.report.TextRenderer;
+import io.regent.local.node.ClassArchive;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

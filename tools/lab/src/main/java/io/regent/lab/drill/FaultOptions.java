@@ -1,9 +1,9 @@
 package io.regent.lab.drill;
 
-import static io.regent.cli.common.CommandFailure.requireWithin;
+import static io.regent.admin.common.CommandFailure.requireWithin;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Units;
+import io.regent.admin.common.CommandFailure;
+import io.regent.cli.common.UnitOptions;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Faults;
 import io.regent.lab.drill.fault.LostSite;
@@ -66,9 +66,9 @@ final class FaultOptions {
     @Option(
             names = "--stagger",
             paramLabel = "TIME",
-            converter = Units.MillisecondsConverter.class,
+            converter = UnitOptions.MillisecondsConverter.class,
             description = "For --fault power: the delay between two kills (default: 0, all at once)."
-                    + Units.MILLISECONDS_HELP)
+                    + UnitOptions.MILLISECONDS_HELP)
     private Duration stagger;
 
     @Option(
@@ -81,18 +81,18 @@ final class FaultOptions {
     @Option(
             names = "--pause",
             paramLabel = "TIME",
-            converter = Units.SecondsConverter.class,
+            converter = UnitOptions.SecondsConverter.class,
             description = "How long to wait before each fault, after the cluster is healthy (default: 5s)."
-                    + Units.SECONDS_HELP)
+                    + UnitOptions.SECONDS_HELP)
     private Duration pause;
 
     @Option(
             names = "--expect",
             paramLabel = "TIME",
-            converter = Units.MillisecondsConverter.class,
+            converter = UnitOptions.MillisecondsConverter.class,
             description =
                     "The longest acceptable write outage of a partition (default: derived from the cluster's settings)."
-                            + Units.MILLISECONDS_HELP)
+                            + UnitOptions.MILLISECONDS_HELP)
     private Duration expected;
 
     private String defaultVictim = "controller";

@@ -1,6 +1,6 @@
 package io.regent.lab.drill;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.cli.common.Mistakes;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Faults;

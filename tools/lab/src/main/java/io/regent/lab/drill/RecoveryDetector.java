@@ -1,6 +1,6 @@
 package io.regent.lab.drill;
 
-import io.regent.cli.node.ActiveController;
+import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Expectation.Controller;
 import io.regent.lab.drill.fault.Fault.Effect;

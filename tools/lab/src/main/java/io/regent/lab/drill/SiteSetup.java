@@ -1,8 +1,8 @@
 package io.regent.lab.drill;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ActiveController;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.lab.drill.fault.LostSite;
 import io.regent.lab.drill.fault.Victim;
 import io.regent.lab.drill.observe.BrokerView;

@@ -1,7 +1,7 @@
 package io.regent.lab.drill;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Home;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Home;
 import io.regent.lab.drill.system.DrilledSystem;
 import io.regent.lab.drill.system.KafkaMode;
 import java.io.PrintWriter;

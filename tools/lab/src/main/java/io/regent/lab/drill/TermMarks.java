@@ -1,6 +1,6 @@
 package io.regent.lab.drill;
 
-import io.regent.cli.node.ActiveController;
+import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.observe.ControllerWatch;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,8 +1,8 @@
 package io.regent.lab.group;
 
 import com.google.common.util.concurrent.AtomicLongMap;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.BrokerProbe;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.BrokerProbe;
 import io.regent.common.ExceptionText;
 import io.regent.lab.node.KafkaClients;
 import java.io.IOException;

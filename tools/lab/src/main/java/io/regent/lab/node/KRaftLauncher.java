@@ -1,7 +1,7 @@
 package io.regent.lab.node;
 
-import io.regent.cli.node.BrokerJvm;
-import io.regent.cli.node.NodeLauncher;
+import io.regent.local.node.BrokerJvm;
+import io.regent.local.node.NodeLauncher;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ public final class KRaftLauncher implements NodeLauncher {
 
     /**
      * @param home an unpacked Kafka distribution, or its {@code libs} directory
-     * @throws io.regent.cli.common.CommandFailure when there is no Kafka
+     * @throws io.regent.admin.common.CommandFailure when there is no Kafka
      */
     public KRaftLauncher(Path home) {
         this(KafkaLibraries.in(home), BrokerJvm.SEVERAL_ON_ONE_MACHINE);

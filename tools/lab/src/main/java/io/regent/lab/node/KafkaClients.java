@@ -1,8 +1,8 @@
 package io.regent.lab.node;
 
-import io.regent.cli.common.ClientSettings;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.BrokerProbe;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.BrokerProbe;
+import io.regent.admin.connect.ClientSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.regent.lab.node;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Home;
-import io.regent.cli.common.Processes;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Home;
+import io.regent.local.process.Processes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

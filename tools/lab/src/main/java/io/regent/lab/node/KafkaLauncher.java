@@ -1,10 +1,10 @@
 package io.regent.lab.node;
 
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.BrokerJvm;
-import io.regent.cli.node.NodeLauncher;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.admin.common.CommandFailure;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.node.BrokerJvm;
+import io.regent.local.node.NodeLauncher;
+import io.regent.local.node.RegentLauncher;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

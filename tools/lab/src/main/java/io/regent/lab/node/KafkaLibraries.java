@@ -1,7 +1,7 @@
 package io.regent.lab.node;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.RegentJvm;
+import io.regent.admin.common.CommandFailure;
+import io.regent.local.node.RegentJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.regent.lab.node;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Processes;
+import io.regent.admin.common.CommandFailure;
+import io.regent.local.process.Processes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

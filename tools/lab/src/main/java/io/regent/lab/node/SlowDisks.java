@@ -1,8 +1,8 @@
 package io.regent.lab.node;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.NodeLauncher;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.node.SlowDiskAgent.Rule;
+import io.regent.local.node.NodeLauncher;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

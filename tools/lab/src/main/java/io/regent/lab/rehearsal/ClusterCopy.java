@@ -1,12 +1,12 @@
 package io.regent.lab.rehearsal;
 
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.common.ClientSettings;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ClientSettings;
 import io.regent.common.PrivateFiles;
 import io.regent.local.FreePorts;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;

@@ -1,11 +1,11 @@
 package io.regent.lab.rehearsal;
 
-import io.regent.cli.common.CleanUp;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Processes;
-import io.regent.cli.common.Units;
-import io.regent.cli.node.NodeLog;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
 import io.regent.lab.node.KRaftLauncher;
+import io.regent.local.node.NodeLog;
+import io.regent.local.process.CleanUp;
+import io.regent.local.process.Processes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

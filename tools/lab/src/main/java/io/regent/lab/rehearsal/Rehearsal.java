@@ -1,12 +1,12 @@
 package io.regent.lab.rehearsal;
 
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.cluster.Readiness;
-import io.regent.cli.common.CleanUp;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Shell;
-import io.regent.cli.common.TemporaryDirectory;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Shell;
 import io.regent.lab.node.KRaftLauncher;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.Readiness;
+import io.regent.local.process.CleanUp;
+import io.regent.local.process.TemporaryDirectory;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.regent.lab.rehearsal;
 
-import io.regent.cli.cluster.ClusterLock;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
 import io.regent.cli.cluster.ClusterOptions;
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Units;
-import io.regent.cli.node.ProcessState;
 import io.regent.lab.node.KRaftLauncher;
 import io.regent.lab.node.KafkaJars;
+import io.regent.local.cluster.ClusterLock;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.process.ProcessState;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.regent.lab.report;
 
-import io.regent.cli.common.Home;
+import io.regent.admin.common.Home;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

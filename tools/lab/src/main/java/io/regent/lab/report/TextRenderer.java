@@ -1,6 +1,6 @@
 package io.regent.lab.report;
 
-import io.regent.cli.common.TextTable;
+import io.regent.admin.output.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

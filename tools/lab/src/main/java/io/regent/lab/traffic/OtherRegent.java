@@ -1,8 +1,8 @@
 package io.regent.lab.traffic;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.NodeLauncher;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.admin.common.CommandFailure;
+import io.regent.local.node.NodeLauncher;
+import io.regent.local.node.RegentLauncher;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.regent.lab.traffic;
 
+import io.regent.admin.common.CommandFailure;
 import io.regent.broker.RegentConfigs;
-import io.regent.cli.common.CommandFailure;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.DrilledSystem;
 import io.regent.lab.drill.system.OwnCluster;

@@ -1,12 +1,9 @@
 package io.regent.lab.traffic;
 
-import static io.regent.cli.common.CommandFailure.requireWithin;
+import static io.regent.admin.common.CommandFailure.requireWithin;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Units;
-import io.regent.cli.node.BrokerJvm;
-import io.regent.cli.node.ClassArchive;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.admin.common.CommandFailure;
+import io.regent.cli.common.UnitOptions;
 import io.regent.lab.drill.SystemOptions;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.DrilledSystem;
@@ -20,6 +17,9 @@ import io.regent.lab.report.ReportFiles;
 import io.regent.lab.report.TextRenderer;
 import io.regent.lab.traffic.workload.Workload;
 import io.regent.lab.traffic.workload.WorkloadComparison;
+import io.regent.local.node.BrokerJvm;
+import io.regent.local.node.ClassArchive;
+import io.regent.local.node.RegentLauncher;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,16 +86,16 @@ public final class TrafficCommand implements Callable<Integer> {
             paramLabel = "N|TIME",
             description =
                     "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3). With --workload: the most time that three brokers get for that (default: 6m); one broker gets a third."
-                            + Units.SECONDS_HELP)
+                            + UnitOptions.SECONDS_HELP)
     private Optional<String> warmUp = Optional.empty();
 
     @Option(
             names = "--seconds",
             paramLabel = "TIME",
-            converter = Units.SecondsConverter.class,
+            converter = UnitOptions.SecondsConverter.class,
             description =
                     "How long each figure is measured in a round (default: 2s; with one workload 10s, with several 3s)."
-                            + Units.SECONDS_HELP)
+                            + UnitOptions.SECONDS_HELP)
     private Optional<Duration> measuring = Optional.empty();
 
     @Option(
@@ -192,7 +192,7 @@ public final class TrafficCommand implements Callable<Integer> {
 
     private Duration warmUpTime() {
         try {
-            Duration time = new Units.SecondsConverter().convert(warmUp.orElse("6m"));
+            Duration time = new UnitOptions.SecondsConverter().convert(warmUp.orElse("6m"));
             requireWithin("--warm-up", time, Duration.ZERO, MAX_WARM_UP);
             return time;
         } catch (TypeConversionException e) {

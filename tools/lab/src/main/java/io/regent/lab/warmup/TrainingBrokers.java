@@ -1,8 +1,8 @@
 package io.regent.lab.warmup;
 
+import io.regent.admin.connect.ClientSettings;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
-import io.regent.cli.common.ClientSettings;
 import io.regent.lab.node.KafkaClients;
 import io.regent.local.FreePorts;
 import io.regent.local.LocalSecurity;

@@ -1,6 +1,6 @@
 package io.regent.lab.warmup;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.node.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.regent.lab.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.PromisedTable;
 import io.regent.lab.ReportText;
 import io.regent.lab.report.JsonRenderer;

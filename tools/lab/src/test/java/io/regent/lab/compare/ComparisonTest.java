@@ -3,8 +3,8 @@ package io.regent.lab.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ActiveController;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ActiveController;
 import io.regent.lab.PromisedTable;
 import io.regent.lab.ReportText;
 import io.regent.lab.drill.report.DrillResult;

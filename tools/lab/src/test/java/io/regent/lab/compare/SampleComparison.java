@@ -1,6 +1,6 @@
 package io.regent.lab.compare;
 
-import io.regent.cli.node.ActiveController;
+import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.report.RoundResult;
 import io.regent.lab.drill.report.SampleDrills;
 import io.regent.lab.report.Invocation;

@@ -2,8 +2,8 @@ package io.regent.lab.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.EnsembleTimes;
+import io.regent.admin.check.EnsembleTimes;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.report.TimelineEvent;
 import io.regent.lab.drill.system.Ensemble;

@@ -3,8 +3,8 @@ package io.regent.lab.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.EnsembleTimes;
+import io.regent.admin.check.EnsembleTimes;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.drill.fault.LostSite;
 import io.regent.lab.drill.fault.Victim;
 import io.regent.lab.drill.system.ClusterShape;

@@ -2,7 +2,7 @@ package io.regent.lab.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.common.Units;
+import io.regent.cli.common.UnitOptions;
 import io.regent.lab.drill.fault.PowerCut;
 import io.regent.lab.drill.fault.Victim;
 import io.regent.testing.Tables;
@@ -51,7 +51,9 @@ class PromisedDrillFilesTest {
                 command.parseArgs(file.options().toArray(String[]::new)).matchedOptionsSet()) {
             Object value = option.getValue();
             if (value instanceof Duration time) {
-                value = option.converters()[0] instanceof Units.SecondsConverter ? time.toSeconds() : time.toMillis();
+                value = option.converters()[0] instanceof UnitOptions.SecondsConverter
+                        ? time.toSeconds()
+                        : time.toMillis();
             }
             lines.add(option.longestName() + " " + value);
         }

@@ -2,9 +2,9 @@ package io.regent.lab.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.admin.connect.ClientSettings;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
-import io.regent.cli.common.ClientSettings;
 import io.regent.lab.node.KafkaClients;
 import io.regent.testing.TestPorts;
 import io.regent.zk.server.InProcessServer;

@@ -3,8 +3,8 @@ package io.regent.lab.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.cli.node.RegentJvm;
 import io.regent.lab.node.SlowDisks.Operation;
+import io.regent.local.node.RegentJvm;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -2,11 +2,11 @@ package io.regent.lab.rehearsal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.ClusterState;
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.ClusterState;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.RegentLauncher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

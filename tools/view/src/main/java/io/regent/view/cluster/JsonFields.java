@@ -1,7 +1,7 @@
 package io.regent.view.cluster;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.regent.view.reading.Reading;
+import io.regent.admin.reading.Reading;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package io.regent.view.cluster;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.regent.admin.operations.PlanSummary;
+import io.regent.admin.output.JsonValues;
 import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ForeignRate;

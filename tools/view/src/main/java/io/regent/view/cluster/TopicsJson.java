@@ -2,11 +2,11 @@ package io.regent.view.cluster;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.regent.admin.reading.ClusterReadings;
+import io.regent.admin.reading.Logs;
+import io.regent.admin.reading.Reading;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.metadata.TopicMetadata;
-import io.regent.view.reading.ClusterReadings;
-import io.regent.view.reading.Logs;
-import io.regent.view.reading.Reading;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Comparator;

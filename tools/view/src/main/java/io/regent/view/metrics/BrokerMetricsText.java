@@ -1,6 +1,6 @@
 package io.regent.view.metrics;
 
-import io.regent.view.reading.ClusterReadings;
+import io.regent.admin.reading.ClusterReadings;
 import java.io.IOException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;

@@ -1,10 +1,10 @@
 package io.regent.view.metrics;
 
 import com.google.common.collect.ImmutableMap;
+import io.regent.admin.reading.Group;
+import io.regent.admin.reading.Groups;
 import io.regent.broker.group.outline.GroupOutline;
 import io.regent.view.metrics.Exposition.MetricType;
-import io.regent.view.reading.Group;
-import io.regent.view.reading.Groups;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.admin.reading.ClusterReadings;
 import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.HealingReport;
 import io.regent.metadata.PlanStatus;
 import io.regent.view.FakeCluster;
-import io.regent.view.reading.ClusterReadings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.regent.view.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.admin.reading.Group;
+import io.regent.admin.reading.Groups;
 import io.regent.broker.group.outline.GroupOutline;
 import io.regent.testing.Programs;
-import io.regent.view.reading.Group;
-import io.regent.view.reading.Groups;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.regent.lab.bench.broker;
 
 import com.google.common.primitives.Ints;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.local.FreePorts;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

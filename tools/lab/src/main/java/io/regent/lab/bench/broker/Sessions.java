@@ -1,6 +1,6 @@
 package io.regent.lab.bench.broker;
 
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;

@@ -1,7 +1,8 @@
 package io.regent.lab.drill.application;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Units;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
+import io.regent.cli.common.UnitOptions;
 import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -39,7 +40,7 @@ public record Past(int partitions, long bytes, long commits) {
         String value = item.substring(valueStart);
         return switch (item.substring(0, valueStart).toLowerCase(Locale.ROOT)) {
             case "partitions=" -> new Past((int) number("partitions", value, 1, MAX_PARTITIONS), bytes, commits);
-            case "bytes=" -> new Past(partitions, value.equals("0") ? 0 : Units.parseSize(value), commits);
+            case "bytes=" -> new Past(partitions, value.equals("0") ? 0 : UnitOptions.parseSize(value), commits);
             case "commits=" -> new Past(partitions, bytes, number("commits", value, 0, MAX_COMMITS));
             default ->
                 throw new TypeConversionException(

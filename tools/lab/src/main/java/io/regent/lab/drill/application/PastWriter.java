@@ -1,8 +1,8 @@
 package io.regent.lab.drill.application;
 
 import com.google.common.collect.Lists;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.BrokerProbe;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.BrokerProbe;
 import io.regent.lab.group.CoordinatorLookup;
 import io.regent.lab.node.KafkaClients;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.regent.lab.drill.fault;
 
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.lab.drill.fault.Expectation.Controller;
 import java.util.Set;
 import org.apache.curator.framework.api.DeleteBuilder;

@@ -1,6 +1,6 @@
 package io.regent.lab.drill.fault;
 
-import io.regent.cli.common.Units;
+import io.regent.admin.common.Units;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;

@@ -1,6 +1,6 @@
 package io.regent.lab.drill.fault;
 
-import io.regent.cli.common.Units;
+import io.regent.admin.common.Units;
 import io.regent.lab.report.Numbers;
 import java.util.ArrayList;
 import java.util.List;

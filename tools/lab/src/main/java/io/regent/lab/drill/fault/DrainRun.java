@@ -1,11 +1,12 @@
 package io.regent.lab.drill.fault;
 
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.report.Numbers;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanStatus;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -68,8 +69,7 @@ final class DrainRun {
     }
 
     private DrainOutcome drain(DrainWatch watch) {
-        commands.plan("--drain", Integer.toString(drained));
-        PlanHead plan = commands.apply(BYTES_PER_SECOND);
+        PlanHead plan = commands.start(Set.of(drained), BYTES_PER_SECOND);
         long startNanos = System.nanoTime();
         scene.begin();
         scene.mark(Stage.APPLIED, "a plan of " + Numbers.count(plan.moveCount(), "move") + " drains broker " + drained);
@@ -144,8 +144,7 @@ final class DrainRun {
     private void refill(Ballast ballast) {
         commands.release(drained);
         await(() -> ballast.isGone(admin));
-        commands.plan();
-        PlanHead plan = commands.apply(PlanHead.DEFAULT_BYTES_PER_SECOND);
+        PlanHead plan = commands.start(Set.of(), PlanHead.DEFAULT_BYTES_PER_SECOND);
         boolean ended = await(() -> commands.status(plan).phase().hasEnded());
         scene.mark(
                 ended ? Stage.UNDONE : Stage.GAVE_UP,

@@ -2,7 +2,7 @@ package io.regent.lab.drill.fault;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.node.KafkaClients;
 import java.util.ArrayList;
 import java.util.Collection;

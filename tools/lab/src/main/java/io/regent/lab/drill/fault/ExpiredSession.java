@@ -1,7 +1,7 @@
 package io.regent.lab.drill.fault;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.lab.drill.fault.Expectation.Controller;
 import java.util.Set;
 import org.apache.zookeeper.data.Stat;

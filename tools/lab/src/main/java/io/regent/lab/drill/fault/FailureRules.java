@@ -1,6 +1,6 @@
 package io.regent.lab.drill.fault;
 
-import io.regent.cli.node.EnsembleTimes;
+import io.regent.admin.check.EnsembleTimes;
 import java.util.Map;
 import java.util.Optional;
 

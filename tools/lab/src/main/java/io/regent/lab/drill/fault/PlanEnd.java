@@ -1,6 +1,6 @@
 package io.regent.lab.drill.fault;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.metadata.PlanStatus;
 import java.util.OptionalLong;
 import java.util.concurrent.Executors;

@@ -27,7 +27,7 @@ public interface Scene {
     /**
      * The broker that is the active controller now.
      *
-     * @throws io.regent.cli.common.CommandFailure when none is elected in time
+     * @throws io.regent.admin.common.CommandFailure when none is elected in time
      */
     BrokerAddress awaitController();
 

@@ -1,7 +1,7 @@
 package io.regent.lab.drill.fault;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Nearest;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Nearest;
 import java.util.List;
 
 /** The broker that a drill kills. */

@@ -2,7 +2,7 @@ package io.regent.lab.drill.load;
 
 import static io.regent.lab.node.KafkaClients.await;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.node.KafkaClients;
 import java.time.Duration;
 import java.util.HashMap;

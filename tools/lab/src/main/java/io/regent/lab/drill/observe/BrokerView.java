@@ -1,6 +1,6 @@
 package io.regent.lab.drill.observe;
 
-import io.regent.cli.node.ActiveController;
+import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.system.BrokerAddress;
 import java.util.Comparator;
 import java.util.Map;

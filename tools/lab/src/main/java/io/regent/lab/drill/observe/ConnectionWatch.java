@@ -1,6 +1,6 @@
 package io.regent.lab.drill.observe;
 
-import io.regent.cli.node.BrokerProbe;
+import io.regent.admin.connect.BrokerProbe;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.node.KafkaClients;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.regent.lab.drill.report;
 
-import io.regent.cli.common.Units;
+import io.regent.admin.common.Units;
 import io.regent.lab.drill.fault.DrainOutcome;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;

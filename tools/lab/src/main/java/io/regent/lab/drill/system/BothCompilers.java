@@ -1,7 +1,7 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.node.BrokerJvm;
-import io.regent.cli.node.NodeLauncher;
+import io.regent.local.node.BrokerJvm;
+import io.regent.local.node.NodeLauncher;
 import java.nio.file.Path;
 import java.util.List;
 

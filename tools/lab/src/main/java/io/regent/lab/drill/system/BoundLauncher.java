@@ -1,7 +1,7 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.common.Processes;
-import io.regent.cli.node.NodeLauncher;
+import io.regent.local.node.NodeLauncher;
+import io.regent.local.process.Processes;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,7 +1,7 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.common.ClientSettings;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ClientSettings;
 import io.regent.lab.node.KafkaClients;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +36,7 @@ public interface ClusterUnderTest extends AutoCloseable {
     /**
      * Kills a broker's process without a controlled shutdown. Returns a description for the timeline.
      *
-     * @throws io.regent.cli.common.CommandFailure when the broker cannot be killed
+     * @throws io.regent.admin.common.CommandFailure when the broker cannot be killed
      */
     String kill(BrokerAddress victim);
 

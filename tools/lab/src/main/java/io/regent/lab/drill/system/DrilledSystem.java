@@ -1,11 +1,11 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.NodeLauncher;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.node.KRaftLauncher;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;
+import io.regent.local.node.NodeLauncher;
+import io.regent.local.node.RegentLauncher;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.node.EnsembleTimes;
+import io.regent.admin.check.EnsembleTimes;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.common.ClientSettings;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Processes;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ClientSettings;
+import io.regent.local.process.Processes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

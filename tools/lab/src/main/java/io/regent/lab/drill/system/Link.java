@@ -1,7 +1,7 @@
 package io.regent.lab.drill.system;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

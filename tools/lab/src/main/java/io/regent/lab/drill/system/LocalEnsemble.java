@@ -1,10 +1,10 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.EnsembleTimes;
+import io.regent.admin.check.EnsembleTimes;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.node.NodeBeans;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

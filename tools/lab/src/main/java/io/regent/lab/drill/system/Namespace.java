@@ -1,6 +1,6 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.common.Processes;
+import io.regent.local.process.Processes;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

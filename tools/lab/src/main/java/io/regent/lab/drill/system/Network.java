@@ -1,11 +1,11 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.ClusterState;
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.NodeLauncher;
 import io.regent.local.LocalSecurity;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.ClusterState;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.NodeLauncher;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.cluster.ClusterState;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.local.FreePorts;
+import io.regent.local.cluster.ClusterState;
+import io.regent.local.cluster.NodeName;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;

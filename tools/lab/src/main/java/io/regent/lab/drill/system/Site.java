@@ -1,6 +1,6 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.cluster.NodeName;
+import io.regent.local.cluster.NodeName;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package io.regent.lab.drill.system;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Processes;
-import io.regent.cli.node.NodeLauncher;
+import io.regent.admin.common.CommandFailure;
+import io.regent.local.node.NodeLauncher;
+import io.regent.local.process.Processes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.cli.common.ClientSettings;
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ClientSettings;
 import io.regent.common.ExceptionText;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,11 +1,11 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.cli.common.CleanUp;
-import io.regent.cli.common.ClientSettings;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Processes;
-import io.regent.cli.common.TemporaryDirectory;
-import io.regent.cli.node.RegentJvm;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ClientSettings;
+import io.regent.local.node.RegentJvm;
+import io.regent.local.process.CleanUp;
+import io.regent.local.process.Processes;
+import io.regent.local.process.TemporaryDirectory;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.cli.node.ProcessTable;
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.ProcessMemory;
 import io.regent.lab.report.Numbers;
+import io.regent.local.process.ProcessTable;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;

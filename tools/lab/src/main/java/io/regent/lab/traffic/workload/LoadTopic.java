@@ -1,7 +1,7 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.BrokerProbe;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.BrokerProbe;
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.KafkaClients;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.LongConsumer;

@@ -1,6 +1,6 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.cli.node.ProcessTable;
+import io.regent.local.process.ProcessTable;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Processes;
+import io.regent.admin.common.CommandFailure;
 import io.regent.common.Printable;
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.KafkaLauncher;
+import io.regent.local.process.Processes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

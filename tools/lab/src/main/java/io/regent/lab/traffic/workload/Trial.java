@@ -1,8 +1,8 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.node.ProcessTable;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.report.Numbers;
+import io.regent.local.process.ProcessTable;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

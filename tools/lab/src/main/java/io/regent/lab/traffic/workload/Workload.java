@@ -1,8 +1,8 @@
 package io.regent.lab.traffic.workload;
 
 import com.google.common.base.Splitter;
-import io.regent.cli.common.CommandFailure;
-import io.regent.cli.common.Nearest;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Nearest;
 import io.regent.common.Printable;
 import io.regent.lab.report.Numbers;
 import java.util.EnumSet;

@@ -1,6 +1,6 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.DrilledSystem;
 import io.regent.lab.drill.system.OwnCluster;

@@ -2,7 +2,7 @@ package io.regent.lab.drill.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.EnsembleTimes;
+import io.regent.admin.check.EnsembleTimes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

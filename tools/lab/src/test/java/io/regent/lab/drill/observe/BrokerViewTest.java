@@ -2,7 +2,7 @@ package io.regent.lab.drill.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.ActiveController;
+import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.system.BrokerAddress;
 import java.util.Map;
 import java.util.Set;

@@ -2,8 +2,8 @@ package io.regent.lab.drill.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.node.ActiveController;
-import io.regent.cli.node.ZooKeeperView;
+import io.regent.admin.connect.ActiveController;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.zk.client.ZkSecurity;
 import java.io.File;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.regent.lab.drill.report;
 
 import com.google.common.collect.Maps;
-import io.regent.cli.node.ActiveController;
+import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.application.Activity;
 import io.regent.lab.drill.application.ApplicationResult;
 import io.regent.lab.drill.application.ClientProfile;

@@ -3,7 +3,7 @@ package io.regent.lab.drill.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.cli.common.CommandFailure;
+import io.regent.admin.common.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

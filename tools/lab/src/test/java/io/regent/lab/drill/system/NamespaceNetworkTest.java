@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.regent.cli.cluster.ClusterFiles;
-import io.regent.cli.cluster.ClusterState;
-import io.regent.cli.cluster.LocalCluster;
-import io.regent.cli.cluster.NodeName;
-import io.regent.cli.node.RegentLauncher;
+import io.regent.local.cluster.ClusterFiles;
+import io.regent.local.cluster.ClusterState;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import io.regent.local.node.RegentLauncher;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -1,0 +1,159 @@
+package io.regent.admin.check;
+
+import io.regent.broker.config.AuthorizerKeys;
+import io.regent.controller.election.fitness.BrokerSurvey;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
+import org.apache.kafka.server.config.ReplicationConfigs;
+import org.apache.kafka.server.config.ServerConfigs;
+import org.apache.kafka.server.config.ServerLogConfigs;
+
+/**
+ * Compares the settings by which this node would decide as the controller, or create internal topics, with those of the
+ * brokers. Pure.
+ */
+final class SettingChecks {
+
+    private static final String UNSET = "unset";
+    private static final String UNCLEAN = ReplicationConfigs.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG;
+    private static final String AUTHORIZER = ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG;
+    private static final String POLICY = ServerLogConfigs.CREATE_TOPIC_POLICY_CLASS_NAME_CONFIG;
+
+    /**
+     * @param decides what the key controls, as a phrase for the message
+     * @param isHarmful whether this value would lose data or protection, in a cluster where no broker has it
+     */
+    private record Setting(String key, String decides, Predicate<String> isHarmful) {
+        Setting(String key, String decides) {
+            this(key, decides, value -> false);
+        }
+    }
+
+    private static final List<Setting> SETTINGS = List.of(
+            new Setting(UNCLEAN, "whether a replica that lacks records may become the leader", "true"::equals),
+            new Setting(ServerConfigs.DELETE_TOPIC_ENABLE_CONFIG, "whether topics can be deleted", "true"::equals),
+            new Setting(AUTHORIZER, "who may create and delete topics", UNSET::equals),
+            new Setting(POLICY, "which new topics are refused"),
+            new Setting(ReplicationConfigs.DEFAULT_REPLICATION_FACTOR_CONFIG, "how many replicas a new topic has"),
+            new Setting(ServerLogConfigs.NUM_PARTITIONS_CONFIG, "how many partitions a new topic has"),
+            new Setting(
+                    ReplicationConfigs.AUTO_LEADER_REBALANCE_ENABLE_CONFIG,
+                    "whether leaders move back to their preferred replicas"),
+            new Setting(
+                    ReplicationConfigs.LEADER_IMBALANCE_PER_BROKER_PERCENTAGE_CONFIG,
+                    "at what imbalance leaders move back"),
+            new Setting(
+                    ReplicationConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS_CONFIG, "how often leaders move back"));
+
+    /**
+     * A node of any role creates such a topic, and Kafka's brokers cannot coordinate with another number of partitions
+     * than their own.
+     */
+    private static final SortedMap<String, String> PARTITION_KEYS = new TreeMap<>(Map.of(
+            Topic.GROUP_METADATA_TOPIC_NAME, GroupCoordinatorConfig.OFFSETS_TOPIC_PARTITIONS_CONFIG,
+            Topic.TRANSACTION_STATE_TOPIC_NAME, TransactionLogConfigs.TRANSACTIONS_TOPIC_PARTITIONS_CONFIG));
+
+    private SettingChecks() {}
+
+    /** Unclean elections come first. */
+    static List<Finding> of(Observation seen) {
+        if (seen.brokers().isEmpty()) {
+            return List.of();
+        }
+        List<BrokerSurvey> described = seen.surveys().values().stream()
+                .filter(survey -> !survey.settings().isEmpty())
+                .toList();
+        List<Finding> findings = new ArrayList<>();
+        if (!described.isEmpty()) {
+            relevant(seen).forEach(setting -> compare(setting, seen, described).ifPresent(findings::add));
+        }
+        // The survey's own findings name the brokers that did not describe their settings.
+        if (seen.config().hasControllerRole()
+                && findings.isEmpty()
+                && described.size() == seen.brokers().size()) {
+            findings.add(new Finding(
+                    "settings-same",
+                    Level.INFO,
+                    "As the controller, this node would decide by the same settings as the brokers.",
+                    Optional.empty(),
+                    List.of(),
+                    ""));
+        }
+        return findings;
+    }
+
+    private static List<Setting> relevant(Observation seen) {
+        List<Setting> settings = new ArrayList<>(seen.config().hasControllerRole() ? SETTINGS : List.of());
+        PARTITION_KEYS.forEach((topic, key) -> {
+            if (seen.image().flatMap(image -> image.topic(topic)).isEmpty()) {
+                settings.add(new Setting(key, "how many partitions " + topic + " is created with"));
+            }
+        });
+        return settings;
+    }
+
+    private static Optional<Finding> compare(Setting setting, Observation seen, List<BrokerSurvey> described) {
+        String key = setting.key();
+        if (key.equals(UNCLEAN) && seen.image().isEmpty()) {
+            return Optional.of(Findings.notChecked(key, "its dynamic values were not loaded"));
+        }
+        Optional<String> dynamic = seen.image()
+                .filter(image -> key.equals(UNCLEAN))
+                .map(image -> image.brokerConfig().get(key));
+        String own = comparable(key, dynamic.orElseGet(() -> configured(seen, key)));
+        SortedMap<String, List<Integer>> byValue = new TreeMap<>();
+        described.forEach(survey -> byValue.computeIfAbsent(
+                        comparable(key, survey.setting(key).orElse("")), value -> new ArrayList<>())
+                .add(survey.id()));
+        String theirs = describe(byValue);
+        boolean isShared = byValue.remove(own) != null;
+        if (byValue.isEmpty()) {
+            return Optional.empty();
+        }
+        String where = dynamic.isPresent() ? " with kafka-configs, since this node's value is dynamic." : ".";
+        return Optional.of(new Finding(
+                isShared ? "setting-mixed" : "setting-differs",
+                !isShared && setting.isHarmful().test(own) ? Level.ERROR : Level.WARNING,
+                key + ", which decides " + setting.decides() + ", is " + own + " on this node, and " + theirs + ".",
+                Optional.of(key),
+                byValue.values().stream().flatMap(List::stream).toList(),
+                (isShared || byValue.size() > 1 ? "Give all nodes the same value" : "Give this node the brokers' value")
+                        + where));
+    }
+
+    private static String configured(Observation seen, String key) {
+        return Objects.toString(seen.config().get(key), "");
+    }
+
+    /** The same text for values that mean the same. */
+    private static String comparable(String key, String value) {
+        String text = value.trim();
+        if (text.isEmpty()) {
+            return UNSET;
+        }
+        if (key.equals(AUTHORIZER) || key.equals(POLICY)) {
+            return text.equals(AuthorizerKeys.REMOVED) ? AuthorizerKeys.BUILT_IN : text;
+        }
+        return text.toLowerCase(Locale.ROOT);
+    }
+
+    private static String describe(Map<String, List<Integer>> byValue) {
+        return byValue.entrySet().stream()
+                .map(each -> each.getKey() + " on the brokers "
+                        + each.getValue().stream().sorted().toList())
+                .collect(Collectors.joining(" and "));
+    }
+}

@@ -1,0 +1,149 @@
+package io.regent.admin.check;
+
+import io.regent.controller.core.Controller;
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.Reason;
+import io.regent.controller.core.decision.Write;
+import io.regent.controller.election.fitness.Finding;
+import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.controller.loop.port.StoreEvent;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.ProtocolLevel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Runs the first step of a term on a loaded cluster, and describes its writes instead of making them. Pure. */
+final class TakeoverPreview {
+    private static final String OWN_ZNODES = "/regent/";
+    private static final String LET_IT_SETTLE =
+            "Start the brokers that are down, and let the present controller finish its work.";
+
+    private TakeoverPreview() {}
+
+    /**
+     * @param protocol the lowest protocol level among the live brokers; empty unless every broker has reported its
+     *     level
+     */
+    static List<Finding> of(
+            Controller controller,
+            StoreEvent.Loaded loaded,
+            Optional<ProtocolLevel> protocol,
+            OperationsPreview operations) {
+        Decision decision = controller.step(ClusterImage.EMPTY, loaded.firstEvent(loaded.image(), protocol));
+        SortedSet<String> own = new TreeSet<>();
+        SortedSet<String> kafkas = new TreeSet<>();
+        controller
+                .commits(decision)
+                .forEachRemaining(commit -> commit.writes().stream()
+                        .filter(write -> !(write instanceof Write.Require || write instanceof Write.Ensure))
+                        .forEach(write -> (write.path().startsWith(OWN_ZNODES) ? own : kafkas).add(describe(write))));
+        List<Finding> findings = new ArrayList<>();
+        Optional<Finding> elections = elections(decision);
+        elections.ifPresent(findings::add);
+        List<Finding> later = operations.findings(controller, decision.image());
+        findings.addAll(later);
+        if (kafkas.isEmpty()
+                && elections.isEmpty()
+                && later.stream().allMatch(finding -> finding.level() == Level.INFO)) {
+            findings.add(Findings.of(
+                    "takeover-changes-nothing",
+                    Level.INFO,
+                    "A takeover would change nothing in the "
+                            + loaded.image().topics().size() + " topics and "
+                            + loaded.image().partitionCount()
+                            + " partitions; of Kafka's existing znodes it changes only /controller and /controller_epoch.",
+                    ""));
+        } else if (!kafkas.isEmpty()) {
+            findings.add(
+                    Findings.of(
+                            "takeover-writes",
+                            Level.WARNING,
+                            "A takeover would change " + kafkas.size() + " of Kafka's znodes: " + Findings.some(kafkas)
+                                    + ".",
+                            "Run the check again; if this remains, find out why the present controller has not made these changes."));
+        }
+        findings.addAll(partitions(decision));
+        if (!decision.followUps().warnings().isEmpty()) {
+            findings.add(Findings.of(
+                    "takeover-warning",
+                    Level.WARNING,
+                    "A takeover would warn: "
+                            + Findings.some(decision.followUps().warnings()) + ".",
+                    "Correct what the warning names."));
+        }
+        if (!own.isEmpty()) {
+            findings.add(Findings.of(
+                    "takeover-own-znodes",
+                    Level.INFO,
+                    "A takeover would change Regent's own znodes, which Kafka ignores: " + Findings.some(own) + ".",
+                    ""));
+        }
+        return findings;
+    }
+
+    private static String describe(Write write) {
+        return write.path()
+                + switch (write) {
+                    case Write.Create create -> " (created)";
+                    case Write.Delete delete -> " (deleted)";
+                    case Write.DeleteIfUnchanged delete -> " (deleted)";
+                    case Write.DeleteTree delete -> " (deleted)";
+                    default -> "";
+                };
+    }
+
+    private static List<Finding> partitions(Decision decision) {
+        SortedMap<Reason, SortedSet<PartitionId>> byReason = new TreeMap<>();
+        decision.changes()
+                .forEach(change -> byReason.computeIfAbsent(change.reason(), reason -> new TreeSet<>())
+                        .add(change.partition()));
+        List<Finding> findings = new ArrayList<>();
+        byReason.forEach((reason, partitions) -> findings.add(Findings.of(
+                "takeover-partitions",
+                Level.WARNING,
+                "A takeover would change the state of " + Findings.some(partitions) + " (" + reason + ").",
+                LET_IT_SETTLE)));
+        return findings;
+    }
+
+    /**
+     * An election among several replicas ends only in a later step, when the brokers have reported the ends of their
+     * logs.
+     */
+    private static Optional<Finding> elections(Decision decision) {
+        ClusterImage image = decision.image();
+        List<PartitionId> compared = image.comparisons().partitions();
+        List<PartitionId> unclean = Stream.concat(
+                        decision.changes().stream()
+                                .filter(change -> change.reason() == Reason.UNCLEAN)
+                                .map(Decision.Change::partition),
+                        compared.stream()
+                                .filter(partition ->
+                                        image.state(partition).isr().stream().noneMatch(image::isLive)))
+                .toList();
+        if (!unclean.isEmpty()) {
+            return Optional.of(Findings.ofKey(
+                    "takeover-unclean-election",
+                    Level.ERROR,
+                    "unclean.leader.election.enable",
+                    "A takeover would elect leaders outside the ISR, which may lose records: " + Findings.some(unclean)
+                            + ".",
+                    "Start a broker of the ISR first, or disable unclean elections."));
+        }
+        return compared.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Findings.of(
+                        "takeover-partitions",
+                        Level.WARNING,
+                        "A takeover would compare the logs of the replicas to elect a leader for "
+                                + Findings.some(compared) + ".",
+                        LET_IT_SETTLE));
+    }
+}

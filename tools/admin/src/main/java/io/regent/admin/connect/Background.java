@@ -1,0 +1,52 @@
+package io.regent.admin.connect;
+
+import io.regent.admin.common.CommandFailure;
+import io.regent.common.ExceptionText;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+
+/** Runs calls that may block on daemon threads, so that a command can stop waiting for them. Stateless. */
+public final class Background {
+    private Background() {}
+
+    public static <T> CompletableFuture<T> start(Callable<T> call) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Thread.ofPlatform()
+                .daemon()
+                .name("client-call")
+                .uncaughtExceptionHandler((thread, error) -> result.completeExceptionally(error))
+                .start(() -> {
+                    try {
+                        result.complete(call.call());
+                    } catch (Exception e) {
+                        result.completeExceptionally(e);
+                    }
+                });
+        return result;
+    }
+
+    /** What a failure means to the user, in a clause. */
+    public static String reason(Throwable failure) {
+        return switch (failure) {
+            case CompletionException wrapper -> reason(wrapper.getCause());
+            case CommandFailure known -> known.getMessage();
+            case TimeoutException late -> "no response in time";
+            case SocketTimeoutException late -> "no response in time";
+            case UnknownHostException unknown -> "unknown host";
+            case UnresolvedAddressException unknown -> "unknown host";
+            default -> ExceptionText.withCauses(failure).replaceFirst("\\.$", "");
+        };
+    }
+
+    /** Waits for a call that has a timeout, and returns why it has failed; empty if it has not. */
+    public static Optional<String> failureOf(CompletableFuture<?> call) {
+        return call.handle((result, failure) -> Optional.ofNullable(failure).map(Background::reason))
+                .join();
+    }
+}

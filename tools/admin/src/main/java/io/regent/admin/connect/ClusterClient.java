@@ -1,0 +1,322 @@
+package io.regent.admin.connect;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Nearest;
+import io.regent.admin.common.Units;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
+
+/** A cluster that responds: its metadata, Kafka's clients for it, and their failures as sentences. One thread. */
+public final class ClusterClient implements AutoCloseable {
+    /**
+     * The most that a command waits for one broker whose response it can do without. A hung broker must not take the
+     * whole timeout.
+     */
+    private static final Duration OPTIONAL_RESPONSE = Duration.ofSeconds(5);
+
+    /** The polling interval is short, because metadata reaches all brokers within milliseconds. */
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    /** The pause between retries is longer, because each attempt connects and logs in to all brokers. */
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+
+    private final Destination destination;
+    private final Contact contact;
+    private final Duration timeout;
+    private Admin admin;
+
+    private ClusterClient(Destination destination, Contact contact, Duration timeout) {
+        this.destination = destination;
+        this.contact = contact;
+        this.timeout = timeout;
+    }
+
+    /** @throws CommandFailure if no broker responds */
+    public static ClusterClient connect(Destination destination, Duration timeout) {
+        return new ClusterClient(destination, Contact.first(destination, timeout), timeout);
+    }
+
+    public Destination destination() {
+        return destination;
+    }
+
+    /** The address of the broker that has responded first. */
+    public String address() {
+        return contact.address();
+    }
+
+    /**
+     * Sends a request that the admin client does not offer, on a connection of its own.
+     *
+     * @throws CommandFailure if the broker at this address does not respond
+     */
+    public AbstractResponse send(String address, AbstractRequest request) {
+        try (Contact broker = Contact.open(address, destination.settings(), timeout)) {
+            return broker.probe().send(request.apiKey(), request.version(), request);
+        } catch (IOException e) {
+            throw failure("query the broker at " + address, e);
+        }
+    }
+
+    public Contact contact() {
+        return contact;
+    }
+
+    /**
+     * The settings of a client: these defaults, then those of {@code --command-config}. The caller adds what the
+     * command depends on.
+     */
+    public Map<String, Object> config(Map<String, ?> defaults) {
+        Map<String, Object> config = new HashMap<>(defaults);
+        config.put(CommonClientConfigs.CLIENT_ID_CONFIG, "regent");
+        // Nobody reads the metrics of a command, and registering them delays its start.
+        config.put("auto.include.jmx.reporter", false);
+        config.put(CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG, false);
+        config.putAll(destination.settings().kafka());
+        config.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, contact.address());
+        return config;
+    }
+
+    /** @throws CommandFailure if the client refuses its settings */
+    public static <T> T create(Supplier<T> client) {
+        try {
+            return client.get();
+        } catch (KafkaException e) {
+            throw new CommandFailure("invalid client settings: " + Background.reason(e), e);
+        }
+    }
+
+    public Admin admin() {
+        if (admin == null) {
+            Map<String, Object> config = config(Map.of());
+            config.put(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
+            config.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
+            admin = create(() -> Admin.create(config));
+        }
+        return admin;
+    }
+
+    /**
+     * @param action what is attempted, as a phrase that follows "cannot" in the error message
+     * @throws CommandFailure whose cause is Kafka's exception
+     */
+    public <T> T await(KafkaFuture<T> request, String action) {
+        try {
+            return request.toCompletionStage().toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw failure(action, e.getCause());
+        }
+    }
+
+    public CommandFailure failure(String action, Throwable cause) {
+        return new CommandFailure(
+                "cannot " + action + ": " + (cause instanceof TimeoutException ? timedOut() : Background.reason(cause)),
+                cause);
+    }
+
+    private String timedOut() {
+        List<String> advertised =
+                contact.brokers().stream().map(Contact::addressOf).toList();
+        return "no response within " + Units.duration(timeout)
+                + (advertised.contains(contact.address())
+                        ? ""
+                        : " from the brokers, which advertise " + String.join(", ", advertised)
+                                + " (advertised.listeners)")
+                + "; see: " + destination.suggest("health");
+    }
+
+    /** All topics by name, the internal ones last. */
+    public List<TopicMetadata> topics() {
+        return contact.metadata().topicMetadata().stream()
+                .sorted(Comparator.comparing(TopicMetadata::isInternal).thenComparing(TopicMetadata::topic))
+                .toList();
+    }
+
+    /**
+     * @throws CommandFailure if the user may not describe the topic, or if it does not exist; the message then suggests
+     *     a similar name
+     */
+    public TopicMetadata topic(String name) {
+        return findTopic(name)
+                .orElseThrow(() -> new CommandFailure(unknown(
+                        "topic",
+                        name,
+                        topics().stream().map(TopicMetadata::topic).toList(),
+                        Topic.isValid(name)
+                                ? "create it with: " + destination.suggest("topic create " + name)
+                                : "see: " + destination.suggest("topic list"))));
+    }
+
+    /** @throws CommandFailure if the user may not describe the topic */
+    public Optional<TopicMetadata> findTopic(String name) {
+        if (!Topic.isValid(name)) {
+            return Optional.empty();
+        }
+        TopicMetadata topic =
+                contact.metadata(List.of(name)).topicMetadata().iterator().next();
+        return switch (topic.error()) {
+            case NONE -> Optional.of(topic);
+            case UNKNOWN_TOPIC_OR_PARTITION -> Optional.empty();
+            default -> throw failure("describe topic " + name, topic.error().exception());
+        };
+    }
+
+    /** @param otherwise the hint to give if no similar name exists */
+    public static String unknown(String kind, String name, Collection<String> names, String otherwise) {
+        return "there is no " + kind + " '" + name + "'; "
+                + Nearest.to(name, names)
+                        .map(near -> "did you mean '" + near + "'?")
+                        .orElse(otherwise);
+    }
+
+    /** @throws CommandFailure unless the topic has this partition */
+    public static void requirePartition(TopicMetadata topic, int partition) {
+        int count = topic.partitionMetadata().size();
+        if (partition < 0 || partition >= count) {
+            throw new CommandFailure("topic " + topic.topic() + " has no partition " + partition + "; it has "
+                    + (count == 1 ? "only partition 0" : "partitions 0 to " + (count - 1)));
+        }
+    }
+
+    /**
+     * Starts a request for offsets. The result lacks the partitions that have no leader, or whose leader does not
+     * respond.
+     */
+    public Supplier<Map<TopicPartition, Long>> offsets(Collection<TopicMetadata> topics, OffsetSpec which) {
+        Map<TopicPartition, OffsetSpec> led = topics.stream()
+                .flatMap(topic -> topic.partitionMetadata().stream())
+                .filter(partition -> partition.leaderId.isPresent())
+                .collect(Collectors.toMap(partition -> partition.topicPartition, partition -> which));
+        ListOffsetsResult result = admin().listOffsets(led, new ListOffsetsOptions().timeoutMs((int)
+                        optionalWait().toMillis()));
+        return () -> {
+            Map<TopicPartition, Long> offsets = new HashMap<>();
+            for (TopicPartition partition : led.keySet()) {
+                result.partitionResult(partition)
+                        .toCompletionStage()
+                        .handle((found, failure) -> Optional.ofNullable(found))
+                        .toCompletableFuture()
+                        .join()
+                        .ifPresent(found -> offsets.put(partition, found.offset()));
+            }
+            return offsets;
+        };
+    }
+
+    /**
+     * Waits until every broker that responds has metadata of these topics that meets the condition, since the next
+     * command may ask any broker.
+     *
+     * @return false if the timeout has passed
+     */
+    public boolean awaitEverywhere(List<String> topics, Predicate<TopicMetadata> condition) {
+        List<CompletableFuture<Boolean>> brokers = contact.brokers().stream()
+                .map(broker -> Background.start(() -> {
+                            try (Contact other =
+                                    Contact.open(Contact.addressOf(broker), destination.settings(), optionalWait())) {
+                                Stopwatch waited = Stopwatch.createStarted();
+                                while (!other.metadata(topics).topicMetadata().stream()
+                                        .allMatch(condition)) {
+                                    if (waited.elapsed().compareTo(timeout) > 0) {
+                                        return false;
+                                    }
+                                    Thread.sleep(PAUSE);
+                                }
+                                return true;
+                            }
+                        })
+                        .exceptionally(unreachable -> true))
+                .toList();
+        return brokers.stream().allMatch(CompletableFuture::join);
+    }
+
+    /** Requests to one broker. */
+    public interface BrokerCall<T> {
+        T on(BrokerProbe broker) throws IOException;
+    }
+
+    /**
+     * Makes a call to all live brokers at once. After a failure that may pass, it repeats all calls until the timeout,
+     * since another broker may have taken over.
+     *
+     * @param action what is attempted, as a phrase that follows "cannot" in the error message
+     * @return the results by broker id
+     */
+    public <T> Map<Integer, T> askAll(BrokerCall<T> call, String action) {
+        Stopwatch waited = Stopwatch.createStarted();
+        while (true) {
+            long leftMs = timeout.minus(waited.elapsed()).toMillis();
+            Map<Integer, CompletableFuture<T>> calls = new TreeMap<>();
+            for (Node broker : contact.metadata(List.of()).brokers()) {
+                calls.put(
+                        broker.id(),
+                        Background.start(() -> ask(broker, call)).orTimeout(leftMs, TimeUnit.MILLISECONDS));
+            }
+            try {
+                return Maps.toMap(calls.keySet(), id -> calls.get(id).join());
+            } catch (CompletionException e) {
+                Throwable cause = e.getCause();
+                boolean isUnreachable =
+                        (cause instanceof IOException && !(cause.getCause() instanceof AuthenticationException))
+                                || cause instanceof java.util.concurrent.TimeoutException;
+                if (!(isUnreachable || cause instanceof RetriableException)
+                        || waited.elapsed().plus(RETRY_PAUSE).compareTo(timeout) > 0) {
+                    throw failure(action, isUnreachable ? new TimeoutException(cause) : cause);
+                }
+                Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE);
+            }
+        }
+    }
+
+    private <T> T ask(Node broker, BrokerCall<T> call) throws IOException {
+        try (BrokerProbe probe =
+                BrokerProbe.connect(broker.host(), broker.port(), destination.settings(), (int) timeout.toMillis())) {
+            return call.on(probe);
+        }
+    }
+
+    private Duration optionalWait() {
+        return Comparators.min(timeout, OPTIONAL_RESPONSE);
+    }
+
+    @Override
+    public void close() {
+        contact.close();
+        if (admin != null) {
+            admin.close(Duration.ZERO);
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package io.regent.admin.groups;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
+import io.regent.admin.connect.BrokerProbe;
+import io.regent.admin.connect.ClusterClient;
+import io.regent.broker.group.outline.CoordinatorClient;
+import io.regent.broker.group.outline.GroupOutline;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.DescribeGroupsResponse;
+import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
+
+/**
+ * Reads consumer groups with their lag. The number of requests depends on the brokers and groups, not on the
+ * partitions. Stateless.
+ */
+public final class Groups {
+    /** The protocol types of groups that commit offsets. One that never had a member has none. */
+    private static final Set<String> READERS = Set.of("", "consumer", "streams");
+
+    private static final Errors DENIED = Errors.GROUP_AUTHORIZATION_FAILED;
+
+    private record Located(GroupOutline group, int coordinator) {}
+
+    private Groups() {}
+
+    /**
+     * @param names none for all groups
+     * @param warnings receives a message if groups may be missing
+     * @throws CommandFailure with the nearest name, if one of the groups does not exist; or if the user may not
+     *     describe it
+     */
+    public static List<GroupReport> read(ClusterClient cluster, List<String> names, Consumer<String> warnings) {
+        List<TopicMetadata> topics = cluster.topics();
+        if (topics.stream()
+                .filter(topic -> topic.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME))
+                .flatMap(topic -> topic.partitionMetadata().stream())
+                .anyMatch(partition -> partition.leaderId.isEmpty())) {
+            warnings.accept("some groups may be missing, since partitions of " + Topic.GROUP_METADATA_TOPIC_NAME
+                    + " have no leader");
+        }
+        Map<String, Located> groups = describe(cluster, Set.copyOf(names), topics, warnings);
+        List<String> ids = select(cluster, names, groups.keySet());
+        if (ids.isEmpty()) {
+            return List.of();
+        }
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = cluster.await(
+                cluster.admin()
+                        .listConsumerGroupOffsets(Maps.toMap(ids, id -> new ListConsumerGroupOffsetsSpec()))
+                        .all(),
+                "read the committed offsets");
+
+        Map<String, Set<String>> topicsByGroup =
+                Maps.toMap(ids, id -> GroupReport.topicsOf(groups.get(id).group(), commits.get(id)));
+        Set<String> consumed =
+                topicsByGroup.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+        Map<String, TopicMetadata> byName = topics.stream()
+                .filter(topic -> consumed.contains(topic.topic()))
+                .collect(Collectors.toMap(TopicMetadata::topic, topic -> topic));
+        var pendingStarts = cluster.offsets(byName.values(), OffsetSpec.earliest());
+        // Read after the commits, so that no commit is beyond its end.
+        Map<TopicPartition, Long> ends =
+                cluster.offsets(byName.values(), OffsetSpec.latest()).get();
+        Map<TopicPartition, Long> starts = pendingStarts.get();
+        return ids.stream()
+                .map(id -> GroupReport.of(
+                        groups.get(id).group(),
+                        groups.get(id).coordinator(),
+                        commits.get(id),
+                        topicsByGroup.get(id).stream()
+                                .filter(byName::containsKey)
+                                .flatMap(topic -> byName.get(topic).partitionMetadata().stream())
+                                .map(partition -> partition.topicPartition)
+                                .toList(),
+                        starts,
+                        ends))
+                .toList();
+    }
+
+    /**
+     * Returns those of the groups that exist.
+     *
+     * @throws CommandFailure if a group may be hidden from the user
+     */
+    public static List<String> existing(ClusterClient cluster, List<String> names) {
+        Set<String> listed = names(cluster);
+        requireVisible(
+                cluster, names.stream().filter(name -> !listed.contains(name)).toList());
+        return names.stream().filter(listed::contains).toList();
+    }
+
+    /**
+     * Checks that unlisted groups are really absent, since brokers do not list those that the user may not describe.
+     * Any broker denies their description, even if it is not their coordinator.
+     */
+    private static void requireVisible(ClusterClient cluster, List<String> unlisted) {
+        if (unlisted.isEmpty()) {
+            return;
+        }
+        var request = new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(unlisted));
+        var responses = cluster.askAll(
+                broker -> broker.send(request, DescribeGroupsResponse.class)
+                        .data()
+                        .groups(),
+                "describe the groups");
+        for (var group : Iterables.concat(responses.values())) {
+            if (group.errorCode() == DENIED.code()) {
+                throw cluster.failure("describe group " + group.groupId(), DENIED.exception());
+            }
+        }
+    }
+
+    private static Set<String> names(ClusterClient cluster) {
+        return cluster.askAll(Groups::list, "list the groups").values().stream()
+                .flatMap(List::stream)
+                .map(ListedGroup::groupId)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static List<ListedGroup> list(BrokerProbe broker) throws IOException {
+        ListGroupsResponseData listed = CoordinatorClient.list(broker);
+        Errors.forCode(listed.errorCode()).maybeThrow();
+        return listed.groups().stream()
+                .filter(group -> READERS.contains(group.protocolType()))
+                .toList();
+    }
+
+    /**
+     * Asks all brokers, since looking up the coordinator of an unknown group makes them create the topic of offsets.
+     */
+    private static Map<String, Located> describe(
+            ClusterClient cluster, Set<String> names, List<TopicMetadata> topics, Consumer<String> warnings) {
+        Map<String, Integer> sizes = topics.stream()
+                .collect(Collectors.toMap(
+                        TopicMetadata::topic, topic -> topic.partitionMetadata().size()));
+        Predicate<TopicPartition> exists =
+                partition -> partition.partition() < sizes.getOrDefault(partition.topic(), 0);
+        Map<String, Located> groups = new TreeMap<>();
+        Set<String> denied = new TreeSet<>();
+        cluster.askAll(broker -> describeOn(broker, names, exists), "describe the groups")
+                .forEach((broker, own) -> own.forEach(each -> {
+                    if (each.error() == DENIED) {
+                        denied.add(each.group().id());
+                    } else {
+                        groups.put(each.group().id(), new Located(each.group(), broker));
+                    }
+                }));
+        // With DESCRIBE on the cluster, a user may list all groups.
+        if (names.isEmpty() && !denied.isEmpty()) {
+            warnings.accept("leaving out " + Units.count(denied.size(), "group") + " that this user may not describe");
+        }
+        return groups;
+    }
+
+    private static List<CoordinatorClient.Described> describeOn(
+            BrokerProbe broker, Set<String> names, Predicate<TopicPartition> exists) throws IOException {
+        List<ListedGroup> wanted = list(broker).stream()
+                .filter(group -> names.isEmpty() || names.contains(group.groupId()))
+                .toList();
+        List<CoordinatorClient.Described> groups = new CoordinatorClient(broker, exists).describe(wanted);
+        for (CoordinatorClient.Described each : groups) {
+            if (each.error() != Errors.NONE && each.error() != DENIED) {
+                throw each.error()
+                        .exception("group " + each.group().id() + ": "
+                                + each.error().message());
+            }
+        }
+        return groups;
+    }
+
+    private static List<String> select(ClusterClient cluster, List<String> names, Set<String> found) {
+        for (String name : names) {
+            if (!found.contains(name)) {
+                requireVisible(cluster, List.of(name));
+                throw new CommandFailure(ClusterClient.unknown(
+                        "group",
+                        name,
+                        names(cluster),
+                        "see: " + cluster.destination().suggest("group list")));
+            }
+        }
+        return names.isEmpty() ? List.copyOf(found) : names.stream().distinct().toList();
+    }
+}

@@ -1,0 +1,177 @@
+package io.regent.admin.health;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.regent.admin.common.Units;
+import io.regent.admin.connect.Background;
+import io.regent.admin.connect.BrokerDetails;
+import io.regent.admin.connect.Contact;
+import io.regent.admin.connect.Destination;
+import io.regent.admin.output.Output;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
+import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
+
+/**
+ * The brokers and partitions of a cluster, as one broker reports them. Immutable.
+ *
+ * @param live the ids of the brokers in the metadata
+ * @param down the ids of the brokers that have replicas or belong to the local cluster, and are not in the metadata
+ * @param unreachable why a live broker does not respond at its advertised address, by id
+ * @param reports what the live brokers know themselves
+ */
+public record ClusterHealth(
+        Optional<Integer> controller,
+        List<Integer> live,
+        SortedSet<Integer> down,
+        SortedMap<Integer, String> unreachable,
+        List<DiskFailure> disks,
+        PartitionHealth partitions,
+        HealthReports reports) {
+
+    /**
+     * @param topics reads the metadata of the topics to check
+     * @throws CommandFailure if no broker responds
+     */
+    public static ClusterHealth read(
+            Destination destination, Duration timeout, Function<Contact, MetadataResponse> topics) {
+        MetadataResponse metadata;
+        try (Contact contact = Contact.first(destination, timeout)) {
+            metadata = topics.apply(contact);
+        }
+        Map<Integer, Node> live = new TreeMap<>(metadata.brokersById());
+        Optional<Integer> controller =
+                Optional.ofNullable(metadata.controller()).map(Node::id);
+        List<PartitionMetadata> partitions = metadata.topicMetadata().stream()
+                .sorted(Comparator.comparing(TopicMetadata::isInternal).thenComparing(TopicMetadata::topic))
+                .flatMap(topic ->
+                        topic.partitionMetadata().stream().sorted(Comparator.comparing(PartitionMetadata::partition)))
+                .toList();
+        Set<Integer> storing = partitions.stream()
+                .flatMap(partition -> partition.replicaIds.stream())
+                .collect(Collectors.toSet());
+        SortedSet<Integer> down = new TreeSet<>(storing);
+        down.addAll(destination.expectedBrokers());
+        down.removeAll(live.keySet());
+
+        HealthReports reports = HealthReports.request(
+                live.values().stream().map(Contact::addressOf).toList(), destination.settings(), timeout);
+        var caps = Maps.toMap(live.keySet(), id -> capsMinIsr(live.get(id), destination, timeout));
+        SortedMap<Integer, String> unreachable = new TreeMap<>();
+        caps.forEach((id, probe) -> Background.failureOf(probe)
+                .ifPresent(reason -> unreachable.put(id, Contact.addressOf(live.get(id)) + " (" + reason + ")")));
+        Map<Integer, BrokerDetails> reached = Maps.toMap(
+                Sets.difference(live.keySet(), unreachable.keySet()),
+                id -> new BrokerDetails(live.get(id), destination.settings()));
+        var serving = new PartitionHealth.Serving(
+                reached.keySet(),
+                Sets.filter(reached.keySet(), id -> !caps.get(id).join()));
+
+        var directories = Maps.toMap(
+                Sets.intersection(reached.keySet(), storing),
+                id -> reached.get(id).directories());
+        PartitionHealth judged = judge(partitions, serving, reached, controller);
+        List<DiskFailure> disks = directories.keySet().stream()
+                .flatMap(id -> DiskFailure.of(id, directories.get(id).join(), partitions).stream())
+                .toList();
+        return new ClusterHealth(controller, List.copyOf(live.keySet()), down, unreachable, disks, judged, reports);
+    }
+
+    /**
+     * Asks whether a broker caps min.insync.replicas. The future fails if the broker does not respond at its advertised
+     * address.
+     */
+    private static CompletableFuture<Boolean> capsMinIsr(Node broker, Destination destination, Duration timeout) {
+        return Background.start(() -> {
+                    try (Contact contact = Contact.open(Contact.addressOf(broker), destination.settings(), timeout)) {
+                        return contact.probe().capsMinIsr();
+                    }
+                })
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Reads {@code min.insync.replicas} from the leaders, since each broker may have another default. */
+    private static PartitionHealth judge(
+            List<PartitionMetadata> partitions,
+            PartitionHealth.Serving serving,
+            Map<Integer, BrokerDetails> brokers,
+            Optional<Integer> controller) {
+        Map<Integer, Set<String>> doubtful = partitions.stream()
+                .filter(serving::mayRefuseWrites)
+                .collect(Collectors.groupingBy(
+                        partition -> partition.leaderId.orElseThrow(),
+                        Collectors.mapping(PartitionMetadata::topic, Collectors.toSet())));
+        var minIsr = Maps.toMap(doubtful.keySet(), id -> brokers.get(id).minIsr(List.copyOf(doubtful.get(id))));
+        Map<TopicPartition, List<Integer>> adding = controller
+                .filter(id -> partitions.stream().anyMatch(serving::lacksReplicas))
+                .map(brokers::get)
+                .map(broker -> broker.addingReplicas().join())
+                .orElse(Map.of());
+        return PartitionHealth.of(
+                partitions,
+                serving,
+                partition -> partition.leaderId.map(id -> minIsr.get(id).join().get(partition.topic())),
+                adding);
+    }
+
+    public List<String> warnings() {
+        return Stream.concat(
+                        disks.stream().filter(disk -> !disk.isProblem()).map(DiskFailure::clause),
+                        partitions.warnings().stream())
+                .toList();
+    }
+
+    public List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        if (controller.isEmpty()) {
+            problems.add("there is no active controller");
+        }
+        if (!down.isEmpty()) {
+            problems.add(Output.brokers(down) + (down.size() == 1 ? " is" : " are") + " down");
+        }
+        unreachable.forEach(
+                (id, reason) -> problems.add("cannot reach broker " + id + " at its advertised address " + reason));
+        disks.stream().filter(DiskFailure::isProblem).forEach(disk -> problems.add(disk.clause()));
+        problems.addAll(partitions.problems());
+        problems.addAll(reports.stalls());
+        // A leader's own reasons are mostly consequences of the problems above.
+        return problems.isEmpty() ? reports.ofPartitions() : problems;
+    }
+
+    public String summary() {
+        return Units.count(live.size(), "live broker") + ", "
+                + controller.map(id -> "controller " + id).orElse("no controller") + ", "
+                + Units.count(partitions.total(), "partition");
+    }
+
+    public Map<String, Object> brokers() {
+        return ImmutableMap.of(
+                "live",
+                live,
+                "down",
+                down,
+                "unreachable",
+                unreachable.keySet(),
+                "failedDirectories",
+                disks.stream().map(DiskFailure::document).toList());
+    }
+}

@@ -1,0 +1,54 @@
+package io.regent.admin.health;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import io.regent.admin.common.Units;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
+
+/**
+ * The failed log directories of a live broker. Immutable.
+ *
+ * @param paths empty if the broker's directories could not be read
+ * @param offlineReplicas how many replicas of the broker are offline and still assigned to it
+ */
+public record DiskFailure(int broker, List<String> paths, long offlineReplicas) {
+
+    /**
+     * @param directories empty if unknown. Only then do offline replicas decide, since a broker that is shutting down
+     *     has them too
+     */
+    public static Optional<DiskFailure> of(
+            int broker, Map<String, Errors> directories, List<PartitionMetadata> partitions) {
+        List<String> failed = Maps.filterValues(directories, Errors.KAFKA_STORAGE_ERROR::equals).keySet().stream()
+                .sorted()
+                .toList();
+        long offline = partitions.stream()
+                .filter(partition -> partition.offlineReplicaIds.contains(broker))
+                .count();
+        boolean hasFailed = directories.isEmpty() ? offline > 0 : !failed.isEmpty();
+        return hasFailed ? Optional.of(new DiskFailure(broker, failed, offline)) : Optional.empty();
+    }
+
+    /** As with a dead broker, the cluster is healthy again once the replicas have been replaced. */
+    boolean isProblem() {
+        return offlineReplicas > 0;
+    }
+
+    String clause() {
+        return "broker " + broker + " has "
+                + switch (paths.size()) {
+                    case 0 -> "probably lost a log directory";
+                    case 1 -> "lost its log directory " + paths.getFirst();
+                    default -> "lost its log directories " + String.join(", ", paths);
+                }
+                + (isProblem() ? ", with " + Units.count(offlineReplicas, "replica") : "");
+    }
+
+    Map<String, Object> document() {
+        return ImmutableMap.of("broker", broker, "paths", paths, "offlineReplicas", offlineReplicas);
+    }
+}

@@ -1,0 +1,59 @@
+package io.regent.admin.health;
+
+import io.regent.admin.connect.Background;
+import io.regent.admin.connect.BrokerProbe;
+import io.regent.admin.connect.ClientSettings;
+import io.regent.broker.api.routing.HealthReport;
+import io.regent.common.Printable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * The {@link HealthReport}s of several brokers, which are requested in the background. Each has a connection of its
+ * own, since a broker with a stalled disk may answer nothing else. A broker that does not respond in time has no
+ * report. Any thread.
+ */
+public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
+    public static HealthReports request(Collection<String> addresses, ClientSettings settings, Duration timeout) {
+        return new HealthReports(addresses.stream()
+                .map(address -> Background.start(() -> read(address, settings, timeout))
+                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionally(unknown -> HealthReport.NONE))
+                .toList());
+    }
+
+    private static HealthReport read(String address, ClientSettings settings, Duration timeout) throws IOException {
+        try (BrokerProbe probe = BrokerProbe.connect(
+                Utils.getHost(address), Utils.getPort(address), settings, (int) timeout.toMillis())) {
+            ApiVersionsRequest request = HealthReport.request();
+            return HealthReport.in(
+                    ((ApiVersionsResponse) probe.send(request.apiKey(), request.version(), request)).data());
+        }
+    }
+
+    /** Waits for the reports, and returns a clause for each stalled broker. */
+    public List<String> stalls() {
+        return obstacles(true);
+    }
+
+    /** Waits for the reports, and returns the clauses of the other brokers. */
+    List<String> ofPartitions() {
+        return obstacles(false);
+    }
+
+    private List<String> obstacles(boolean stalled) {
+        return pending.stream()
+                .map(CompletableFuture::join)
+                .filter(report -> report.stalled() == stalled)
+                .flatMap(report -> report.obstacles().stream())
+                .map(Printable::of)
+                .toList();
+    }
+}

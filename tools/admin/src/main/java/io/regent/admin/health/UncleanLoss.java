@@ -1,0 +1,108 @@
+package io.regent.admin.health;
+
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
+import io.regent.admin.connect.BrokerDetails;
+import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.groups.Groups;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
+
+/**
+ * What an unclean election would cost a partition. Only the offline replicas know where the log ended, so the amount
+ * has only a lower bound. Immutable.
+ *
+ * @param candidate the first live replica, which every controller elects unless it knows a better one
+ * @param logEnds of the live replicas that have responded, by broker id
+ * @param consumed the highest offset that a group has committed, or 0
+ */
+public record UncleanLoss(TopicPartition partition, int candidate, Map<Integer, Long> logEnds, long consumed) {
+
+    /** For those of the partitions that have a live replica and no leader. */
+    public static Map<TopicPartition, UncleanLoss> read(
+            ClusterClient cluster, List<PartitionMetadata> partitions, Consumer<String> warnings) {
+        Map<Integer, Node> brokers = Maps.uniqueIndex(cluster.contact().brokers(), Node::id);
+        List<PartitionMetadata> leaderless = partitions.stream()
+                .filter(partition -> partition.leaderId.isEmpty())
+                .toList();
+        ListMultimap<Integer, TopicPartition> held = LinkedListMultimap.create();
+        leaderless.forEach(partition -> partition.replicaIds.stream()
+                .filter(brokers::containsKey)
+                .forEach(id -> held.put(id, partition.topicPartition)));
+        if (held.isEmpty()) {
+            return Map.of();
+        }
+        var pending = Maps.toMap(
+                held.keySet(),
+                id -> new BrokerDetails(brokers.get(id), cluster.destination().settings()).logEnds(held.get(id)));
+        Map<TopicPartition, Long> consumed = highestCommits(cluster, warnings);
+        Map<TopicPartition, UncleanLoss> losses = new LinkedHashMap<>();
+        for (PartitionMetadata partition : leaderless) {
+            TopicPartition name = partition.topicPartition;
+            Map<Integer, Long> logEnds = Maps.filterValues(
+                    Maps.transformValues(pending, ends -> ends.join().get(name)), Objects::nonNull);
+            // Metadata may still list a replica as offline after its broker has returned, so its own response counts
+            // first.
+            partition.replicaIds.stream()
+                    .filter(id -> logEnds.containsKey(id)
+                            || (brokers.containsKey(id) && !partition.offlineReplicaIds.contains(id)))
+                    .findFirst()
+                    .ifPresent(first -> losses.put(
+                            name, new UncleanLoss(name, first, Map.copyOf(logEnds), consumed.getOrDefault(name, 0L))));
+        }
+        return losses;
+    }
+
+    private static Map<TopicPartition, Long> highestCommits(ClusterClient cluster, Consumer<String> warnings) {
+        try {
+            return Groups.read(cluster, List.of(), warnings).stream()
+                    .flatMap(group -> group.commits().entrySet().stream())
+                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Math::max));
+        } catch (CommandFailure e) {
+            // The outage that calls for the election may affect the coordinators too.
+            warnings.accept(e.getMessage());
+            return Map.of();
+        }
+    }
+
+    public UncleanLoss ledBy(int leader) {
+        return new UncleanLoss(partition, leader, logEnds, consumed);
+    }
+
+    /** The first offset that the candidate lacks; empty if it has not responded. */
+    public Optional<Long> lostFrom() {
+        return Optional.ofNullable(logEnds.get(candidate));
+    }
+
+    /**
+     * How many further offsets a group has read or another replica holds. Empty without such evidence, which does not
+     * mean no loss.
+     */
+    public Optional<Long> lostAtLeast() {
+        return lostFrom()
+                .map(from -> Math.max(consumed, Collections.max(logEnds.values())) - from)
+                .filter(lost -> lost > 0);
+    }
+
+    public String sentence() {
+        return "With broker " + candidate + " as leader, " + partition
+                + lostFrom()
+                        .map(from -> " loses every record from offset " + from + " on"
+                                + lostAtLeast()
+                                        .map(lost -> ": at least " + Units.number(lost) + ".")
+                                        .orElse("; only the offline replicas know how many there are."))
+                        .orElse(" may lose all records: the broker has not reported the end of its log.");
+    }
+}

@@ -1,0 +1,128 @@
+package io.regent.admin.maintenance;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import io.regent.admin.common.Units;
+import io.regent.admin.operations.ClusterBrokers;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.output.Output;
+import io.regent.controller.core.leadership.RestartCheck;
+import io.regent.controller.zk.shared.OperationZnodes;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.TopicImage;
+import io.regent.metadata.znode.BrokerMarksZnode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.Function;
+
+/**
+ * Whether brokers can be stopped, as text and as JSON. Immutable.
+ *
+ * @param others the other brokers that are in maintenance
+ * @param unchecked what could not be checked, and why
+ */
+public record Verdict(SortedSet<Integer> brokers, Set<Integer> others, RestartCheck check, List<String> unchecked) {
+
+    /**
+     * Reads the image, which must be newer than the marks: an older image may show a broker in sync that has been
+     * marked, stopped and unmarked since.
+     *
+     * @throws CommandFailure if a broker is unknown
+     */
+    public static Verdict read(SortedSet<Integer> brokers, OperationZnodes.Stored stored, OperatedCluster cluster) {
+        ClusterImage loaded = cluster.imageWithoutSilentBrokers(stored.marks());
+        ClusterBrokers.requireKnown(brokers, loaded);
+        OperatedCluster.WithMinIsr completed = cluster.withMinIsr(cluster.withOfflineReplicas(loaded));
+        ClusterImage image = completed.image();
+        List<String> unchecked = new ArrayList<>();
+        if (stored.marksZnode().exists() && stored.marksZnode().content().isEmpty()) {
+            unchecked.add("which brokers are in maintenance: " + BrokerMarksZnode.PATH + " cannot be parsed");
+        }
+        completed
+                .unknown()
+                .forEach((id, reason) -> unchecked.add("min.insync.replicas of broker " + id + ": " + reason));
+        image.topics().stream()
+                .filter(TopicImage::isUnreadable)
+                .map(TopicImage::name)
+                .sorted()
+                .forEach(topic -> unchecked.add("topic " + topic + ": its znode cannot be parsed"));
+        RestartCheck.partitionsOn(brokers, image).stream()
+                .filter(partition -> image.state(partition).isUnreadable())
+                .forEach(partition -> unchecked.add("partition " + partition + ": its state cannot be parsed"));
+        return new Verdict(
+                brokers,
+                Sets.difference(stored.marks().maintenance().keySet(), brokers),
+                RestartCheck.of(brokers, image),
+                unchecked);
+    }
+
+    public boolean isSafe() {
+        return check.atRisk().isEmpty() && unchecked.isEmpty();
+    }
+
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        String stopping = "Stopping " + Output.brokers(brokers);
+        if (!check.atRisk().isEmpty()) {
+            lines.add(stopping + " puts " + Units.count(check.atRisk().size(), "partition") + " at risk:");
+            lines.addAll(listed(check.atRisk()));
+        } else if (!unchecked.isEmpty()) {
+            lines.add(stopping + " may not be safe.");
+        } else {
+            lines.add(stopping + (check.neverSafe().isEmpty() ? " is safe." : " is as safe as it can be."));
+        }
+        if (!others.isEmpty()) {
+            lines.add("In maintenance, and counted as stopped: " + Output.brokers(others));
+        }
+        if (!check.neverSafe().isEmpty()) {
+            lines.add("Never safe, with too few replicas for any restart: "
+                    + Units.count(check.neverSafe().size(), "partition"));
+            lines.addAll(listed(check.neverSafe()));
+        }
+        if (!unchecked.isEmpty()) {
+            lines.add("Could not check:");
+            lines.addAll(Output.listed(unchecked, unchecked.size(), Function.identity()));
+        }
+        return lines;
+    }
+
+    /** Lists the partitions that would go offline first, because the list may be shortened. */
+    private static List<String> listed(List<RestartCheck.Risk> risks) {
+        return Output.listed(
+                risks.stream()
+                        .sorted(Comparator.comparing(risk -> !risk.goesOffline()))
+                        .toList(),
+                risks.size(),
+                risk -> risk.partition()
+                        + (risk.goesOffline()
+                                ? " would go offline"
+                                : " would have " + risk.remaining().size() + " in sync, below min.insync.replicas="
+                                        + risk.minIsr())
+                        + " (replicas " + risk.replicas() + ", ISR " + risk.isr() + ")");
+    }
+
+    public ImmutableMap.Builder<String, Object> document() {
+        return ImmutableMap.<String, Object>builder()
+                .put("brokers", brokers)
+                .put("safe", isSafe())
+                .put("othersInMaintenance", others)
+                .put("atRisk", Lists.transform(check.atRisk(), Verdict::document))
+                .put("neverSafe", Lists.transform(check.neverSafe(), Verdict::document))
+                .put("unchecked", unchecked);
+    }
+
+    private static Map<String, Object> document(RestartCheck.Risk risk) {
+        return Output.about(risk.partition())
+                .put("risk", risk.goesOffline() ? "offline" : "below-min-isr")
+                .put("replicas", risk.replicas())
+                .put("isr", risk.isr())
+                .put("remaining", risk.remaining())
+                .put("minIsr", risk.minIsr())
+                .buildOrThrow();
+    }
+}

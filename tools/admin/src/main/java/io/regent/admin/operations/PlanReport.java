@@ -1,0 +1,268 @@
+package io.regent.admin.operations;
+
+import com.google.common.base.Joiner;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.regent.admin.common.Units;
+import io.regent.admin.output.JsonValues;
+import io.regent.admin.output.Output;
+import io.regent.controller.core.leadership.RestartCheck;
+import io.regent.controller.zk.shared.OperationZnodes;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.HealingReport;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.PlanHead;
+import io.regent.metadata.PlanStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The last plan with the marks and healing, as text and as JSON. Immutable.
+ *
+ * @param rate of the open plan
+ * @param draining how many replicas each drained broker still has, if it has any
+ */
+public record PlanReport(
+        OperationZnodes.Stored stored,
+        Optional<PlanRate> rate,
+        SortedMap<Integer, Integer> draining,
+        HealingReport healing) {
+
+    /** Reads what belongs to this state. With a drained broker that includes all topics. */
+    public static PlanReport read(OperatedCluster cluster, OperationZnodes.Stored stored) {
+        SortedSet<Integer> drained = stored.marks().drained();
+        ClusterImage image = drained.isEmpty() ? ClusterImage.EMPTY : cluster.image(stored.marks());
+        SortedMap<Integer, Integer> draining = new TreeMap<>(Maps.asMap(
+                drained, id -> RestartCheck.partitionsOn(Set.of(id), image).size()));
+        draining.values().removeIf(left -> left == 0);
+        HealingReport healing = cluster.await(cluster.znodes().readHealing())
+                .content()
+                .filter(report -> stored.controllerKind() == OperationZnodes.ControllerKind.REGENT)
+                .orElse(HealingReport.NONE);
+        return new PlanReport(stored, stored.openPlan().map(head -> PlanRate.read(cluster, head)), draining, healing);
+    }
+
+    /** Whether a controller executes the open plan, and none of its moves advances. */
+    public static boolean isStuck(OperationZnodes.Stored stored) {
+        return summaryOf(stored, Optional.empty()).filter(PlanSummary::isStuck).isPresent();
+    }
+
+    private static Optional<PlanSummary> summaryOf(OperationZnodes.Stored stored, Optional<PlanRate> rate) {
+        return stored.head()
+                .map(head -> new PlanSummary(
+                        head,
+                        stored.status().orElse(PlanStatus.NEW),
+                        stored.controllerKind() == OperationZnodes.ControllerKind.REGENT,
+                        rate.flatMap(PlanRate::lower)));
+    }
+
+    /** There must be a plan. */
+    private PlanSummary summary() {
+        return summaryOf(stored, rate).orElseThrow();
+    }
+
+    /** Whether every move of the plan was made. */
+    public boolean hasSucceeded() {
+        return status().phase() == PlanStatus.Phase.FINISHED && status().skipped() == 0;
+    }
+
+    private PlanStatus status() {
+        return stored.status().orElse(PlanStatus.NEW);
+    }
+
+    /** Why no controller executes the open plan. */
+    public Optional<String> blocked() {
+        return stored.openPlan()
+                .flatMap(head -> switch (stored.controllerKind()) {
+                    case REGENT -> Optional.<String>empty();
+                    case NONE -> Optional.of("The plan waits: the cluster has no controller.");
+                    case KAFKA ->
+                        Optional.of("The plan waits: the controller, broker "
+                                + stored.controllerId().orElseThrow() + ", is Apache Kafka's, which ignores plans.");
+                })
+                .map(reason -> reason + " Its throttles stay until a Regent controller is active.");
+    }
+
+    /** One line on how far the plan is. There must be a plan. */
+    String progress() {
+        PlanHead head = stored.head().orElseThrow();
+        PlanStatus.Transfer transfer = status().transfer();
+        return state(head) + ": " + Units.number(status().done()) + "/"
+                + Units.count(head.moveCount(), "move") + ", " + copied()
+                + (summary().isExecuted() ? ", " + Units.rate(transfer.bytesPerSecond()) : "")
+                + summary().secondsLeft().stream()
+                        .mapToObj(left -> ", " + Units.duration(Duration.ofSeconds(left)) + " left")
+                        .collect(Collectors.joining());
+    }
+
+    /** A sentence for each reason why the plan, or one of its first running moves, does not advance. */
+    List<String> obstacles() {
+        if (blocked().isPresent()) {
+            return List.of(blocked().get());
+        }
+        Stream<String> stuck = status().running().stream()
+                .flatMap(move -> move.obstacle().map(why -> move.partition() + " does not advance: " + why).stream());
+        // While moves run, it is normal that others wait for them.
+        Stream<String> waiting = status().runningCount() > 0
+                ? Stream.empty()
+                : status().waiting().stream().map(each -> "Waiting: " + waiting(each));
+        return Stream.concat(Stream.concat(stuck, waiting).limit(Output.MAX_LISTED), status().notes().stream())
+                .toList();
+    }
+
+    private String copied() {
+        return Units.bytes(status().transfer().bytesDone()) + " of "
+                + Units.bytes(status().transfer().bytesTotal());
+    }
+
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>(stored.head().map(this::lines).orElse(List.of("There is no plan.")));
+        draining.forEach((id, left) -> lines.add("Broker " + id + ": draining, " + Units.number(left)
+                + " left (no new replicas until \"regent replicas release " + id + "\")"));
+        Set<Integer> drained = Sets.difference(stored.marks().drained(), draining.keySet());
+        if (!drained.isEmpty()) {
+            lines.add("Drained: " + Output.brokers(drained) + " (no new replicas until \"regent replicas release "
+                    + Joiner.on(',').join(drained) + "\")");
+        }
+        healing.dead().forEach((id, broker) -> lines.add(healing(id, broker)));
+        stored.unreadable().forEach(reason -> lines.add("Cannot parse a znode: " + reason));
+        return lines;
+    }
+
+    private List<String> lines(PlanHead head) {
+        PlanStatus status = status();
+        boolean hasEnded = status.phase().hasEnded();
+        List<String> lines = new ArrayList<>();
+        lines.add("Plan " + head.id() + (head.origin() == PlanHead.Origin.HEALING ? " (healing)" : "") + ": "
+                + state(head));
+        head.continues().ifPresent(id -> lines.add("It has taken over the remaining moves of plan " + id + "."));
+        if (isStuck(stored)) {
+            lines.add("No move advances. Remove the obstacles below, apply a new plan in its place, or cancel it.");
+            if (head.bytesPerSecond().isPresent()
+                    && status.runningCount() > 0
+                    && status.awaited().isEmpty()) {
+                lines.add(
+                        "If copies do not gain on their leaders, raise the limit with \"regent replicas resume --rate\".");
+            }
+        }
+        head.accepted().forEach(risk -> lines.add("Accepted:  " + risk.consequence()));
+        blocked().ifPresent(lines::add);
+        lines.add("Moves:     " + Units.number(status.done()) + " of " + Units.number(head.moveCount()) + " done, "
+                + Units.number(status.runningCount()) + " running, " + Units.number(status.pending(head))
+                + (hasEnded ? " not made, " : " waiting, ") + Units.number(status.skipped()) + " skipped");
+        lines.add("Copied:    " + copied());
+        if (!hasEnded) {
+            lines.add("Rate:      "
+                    + (summary().isExecuted() ? Units.rate(status.transfer().bytesPerSecond()) + " in all" : "unknown")
+                    + ", "
+                    + rate.orElseThrow().text());
+            lines.add("Time left: "
+                    + (summary().secondsLeft().isPresent()
+                            ? Units.duration(
+                                    Duration.ofSeconds(summary().secondsLeft().getAsLong()))
+                            : "unknown"));
+        }
+        section(lines, "Running:", Output.listed(status.running(), status.runningCount(), PlanReport::running));
+        section(
+                lines,
+                "Waiting:",
+                Output.listed(status.waiting(), status.waiting().size(), PlanReport::waiting));
+        section(
+                lines,
+                "Skipped:",
+                Output.listed(
+                        status.firstSkipped(), status.skipped(), each -> each.partition() + ": " + each.reason()));
+        lines.addAll(status.notes());
+        return lines;
+    }
+
+    private String state(PlanHead head) {
+        return isStuck(stored) && head.command() == PlanHead.Command.RUN
+                ? "stuck"
+                : JsonValues.word(summary().phase());
+    }
+
+    private String healing(int id, HealingReport.DeadBroker broker) {
+        return "Healing: "
+                + (broker.isDirectory()
+                        ? "a log directory of broker " + id + " has failed"
+                        : "broker " + id + " is dead")
+                + ", with " + Units.count(broker.replicas(), "replica") + "; "
+                + (healing.enabled() ? broker.verdict() : HealingReport.Verdict.DISABLED).reason() + ".";
+    }
+
+    private static void section(List<String> lines, String heading, List<String> entries) {
+        if (!entries.isEmpty()) {
+            lines.add(heading);
+            lines.addAll(entries);
+        }
+    }
+
+    private static String running(PlanStatus.Running move) {
+        return move.partition() + ": " + move.from() + " to " + move.to() + ", "
+                + (move.leader() == PartitionState.NO_LEADER ? "no leader" : "from broker " + move.leader()) + ", "
+                + Units.bytes(move.bytesDone()) + " of " + Units.bytes(move.bytesTotal())
+                + move.obstacle().map(why -> "; does not advance: " + why).orElse("");
+    }
+
+    private static String waiting(PlanStatus.Waiting waiting) {
+        return Units.count(waiting.moves(), "move") + (waiting.moves() == 1 ? " (" : " (such as ") + waiting.example()
+                + "): " + waiting.reason();
+    }
+
+    /** For {@link Output#result}. */
+    public Map<String, Object> document() {
+        return ImmutableMap.of(
+                "plan",
+                summaryOf(stored, rate).map(this::document),
+                "controller",
+                controller(stored),
+                "drained",
+                stored.marks().drained(),
+                "draining",
+                draining.entrySet().stream()
+                        .map(each -> ImmutableMap.of("id", each.getKey(), "replicasLeft", each.getValue()))
+                        .toList(),
+                "healing",
+                healing.dead().keySet().stream().map(this::healingDocument).toList(),
+                "unreadable",
+                stored.unreadable());
+    }
+
+    private Map<String, Object> healingDocument(int id) {
+        HealingReport.DeadBroker broker = healing.dead().get(id);
+        return ImmutableMap.of(
+                "id",
+                id,
+                "directory",
+                broker.isDirectory(),
+                "replicas",
+                broker.replicas(),
+                "dueMs",
+                broker.dueMs(),
+                "state",
+                JsonValues.word(broker.verdict()));
+    }
+
+    /** The active controller, for a document. */
+    public static Map<String, Object> controller(OperationZnodes.Stored stored) {
+        return ImmutableMap.of("id", stored.controllerId(), "kind", stored.controllerKind());
+    }
+
+    private Map<String, Object> document(PlanSummary plan) {
+        return ImmutableMap.<String, Object>builder()
+                .putAll(plan.document(PlanSummary.OlderNames.OF_COMMANDS))
+                .put("blocked", blocked())
+                .buildOrThrow();
+    }
+}

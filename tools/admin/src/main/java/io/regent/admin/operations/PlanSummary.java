@@ -1,0 +1,167 @@
+package io.regent.admin.operations;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
+import io.regent.admin.output.JsonValues;
+import io.regent.metadata.ForeignRate;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.PlanHead;
+import io.regent.metadata.PlanStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * A plan as operators see it: what commands have stored, combined with what the controller has reported.
+ * {@code /cluster} and the {@code regent replicas} commands both describe the plan by this class, so that they agree.
+ * Immutable.
+ *
+ * @param hasRegentController false while there is no controller, or it is Apache Kafka's; the plan waits then
+ * @param foreignRates the rates of other clients, the lowest first; empty if they are not known
+ */
+public record PlanSummary(
+        PlanHead head, PlanStatus status, boolean hasRegentController, Optional<List<ForeignRate>> foreignRates) {
+
+    /** The output whose older field names, which are promised, a document has in addition to the common ones. */
+    public enum OlderNames {
+        OF_ENDPOINT,
+        OF_COMMANDS
+    }
+
+    /** A command counts from when it is stored, even if no controller has seen it. */
+    public PlanStatus.Phase phase() {
+        return status.phase().hasEnded()
+                ? status.phase()
+                : switch (head.command()) {
+                    case RUN -> PlanStatus.Phase.RUNNING;
+                    case PAUSE -> PlanStatus.Phase.PAUSED;
+                    case CANCEL -> PlanStatus.Phase.CANCELLING;
+                };
+    }
+
+    /** Whether the plan is open and a controller executes it. Otherwise the measurements in its status are outdated. */
+    public boolean isExecuted() {
+        return hasRegentController && !phase().hasEnded();
+    }
+
+    /** Whether none of the moves advances, although the plan is executed and not paused. */
+    public boolean isStuck() {
+        return isExecuted() && phase() != PlanStatus.Phase.PAUSED && status.isStuck();
+    }
+
+    public OptionalLong secondsLeft() {
+        // Until it has measured a rate, the controller estimates with the plan's own limit.
+        boolean isMisjudged =
+                status.transfer().bytesPerSecond() == 0 && !limitInForce().equals(head.bytesPerSecond());
+        return isExecuted() && !isMisjudged ? status.transfer().secondsLeft() : OptionalLong.empty();
+    }
+
+    /** The rates may be some seconds older than the plan, which may have ended or got another limit since. */
+    private Optional<List<ForeignRate>> lowerRates() {
+        if (phase().hasEnded()) {
+            return Optional.of(List.of());
+        }
+        long limit = head.bytesPerSecond().orElse(0);
+        return foreignRates.map(rates ->
+                rates.stream().filter(rate -> rate.bytesPerSecond() < limit).toList());
+    }
+
+    /** The lowest limit of any broker. */
+    private OptionalLong limitInForce() {
+        if (phase().hasEnded()) {
+            return OptionalLong.empty();
+        }
+        List<ForeignRate> lower = lowerRates().orElse(List.of());
+        return lower.isEmpty()
+                ? head.bytesPerSecond()
+                : OptionalLong.of(lower.getFirst().bytesPerSecond());
+    }
+
+    /** The plan's fields for {@link JsonValues}, as docs/reference/cluster-json.md describes them. */
+    public Map<String, Object> document(OlderNames older) {
+        return ImmutableMap.<String, Object>builder()
+                .put("id", head.id())
+                .put("origin", head.origin())
+                .put("createdMs", head.createdMs())
+                .put("state", hasRegentController || phase().hasEnded() ? phase() : "waiting-for-controller")
+                .putAll(
+                        older == OlderNames.OF_COMMANDS
+                                ? Map.of("phase", phase())
+                                : Map.of("created", head.createdMs()))
+                .put("stuck", isStuck())
+                .put("awaited", status.awaited())
+                .put("emptied", head.emptied())
+                .put("continues", head.continues())
+                .put("accepted", head.accepted().stream().map(PlanSummary::risk).toList())
+                .put("moves", counts(older))
+                .put("bytesDone", status.transfer().bytesDone())
+                .put("bytesTotal", status.transfer().bytesTotal())
+                .put("bytesPerSecond", isExecuted() ? status.transfer().bytesPerSecond() : 0)
+                .put("limitBytesPerSecond", head.bytesPerSecond())
+                .put("limitInForceBytesPerSecond", limitInForce())
+                .put("lowerRates", lowerRates().map(PlanSummary::rates))
+                .put("secondsLeft", secondsLeft())
+                .put("running", Lists.transform(status.running(), move -> running(move, older)))
+                .put("waiting", Lists.transform(status.waiting(), moves -> waiting(moves, older)))
+                .put("skipped", Lists.transform(status.firstSkipped(), PlanSummary::skipped))
+                .put("notes", status.notes())
+                .buildOrThrow();
+    }
+
+    /** The value of a field {@code lowerRates}. */
+    public static List<Map<String, Object>> rates(List<ForeignRate> rates) {
+        return Lists.transform(
+                rates, rate -> ImmutableMap.of("broker", rate.brokerId(), "bytesPerSecond", rate.bytesPerSecond()));
+    }
+
+    private static Map<String, Object> risk(PlanHead.Risk risk) {
+        return ImmutableMap.of("risk", JsonValues.word(risk), "consequence", risk.consequence());
+    }
+
+    private Map<String, Object> counts(OlderNames older) {
+        return ImmutableMap.<String, Object>builder()
+                .put("total", head.moveCount())
+                .put("done", status.done())
+                .put("running", status.runningCount())
+                .put("pending", status.pending(head))
+                .putAll(onlyInCommands(older, "waiting", status.pending(head)))
+                .put("skipped", status.skipped())
+                .buildOrThrow();
+    }
+
+    private static Map<String, Object> running(PlanStatus.Running move, OlderNames older) {
+        return about(move.partition())
+                .put("from", move.from())
+                .put("to", move.to())
+                .put("source", Optional.of(move.leader()).filter(id -> id != PartitionState.NO_LEADER))
+                .putAll(onlyInCommands(older, "leader", move.leader()))
+                .put("bytesDone", move.bytesDone())
+                .put("bytesTotal", move.bytesTotal())
+                .put("obstacle", move.obstacle())
+                .buildOrThrow();
+    }
+
+    private static Map<String, Object> waiting(PlanStatus.Waiting waiting, OlderNames older) {
+        return about(waiting.example())
+                .putAll(onlyInCommands(older, "example", waiting.example()))
+                .put("moves", waiting.moves())
+                .put("reason", waiting.reason())
+                .buildOrThrow();
+    }
+
+    private static Map<String, Object> skipped(PlanStatus.Skipped skipped) {
+        return about(skipped.partition()).put("reason", skipped.reason()).buildOrThrow();
+    }
+
+    private static Map<String, Object> onlyInCommands(OlderNames older, String name, Object value) {
+        return older == OlderNames.OF_COMMANDS ? Map.of(name, value) : Map.of();
+    }
+
+    private static ImmutableMap.Builder<String, Object> about(PartitionId partition) {
+        return ImmutableMap.<String, Object>builder()
+                .put("topic", partition.topic())
+                .put("partition", partition.partition());
+    }
+}

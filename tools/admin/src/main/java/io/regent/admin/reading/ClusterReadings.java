@@ -1,0 +1,94 @@
+package io.regent.admin.reading;
+
+import io.regent.broker.cluster.insight.BrokerInsight;
+import io.regent.broker.metadata.MetadataSnapshot;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
+
+/** All that one node reads from the brokers. It has no thread and no connection until somebody asks. Any thread. */
+public final class ClusterReadings implements AutoCloseable {
+    /** The pool needs no limit, because each reading takes only one thread plus one per broker. */
+    private final ExecutorService threads = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("cluster-reading-", 0).factory());
+
+    private final BrokerInsight node;
+    private final Reading<Layout> borrowed;
+    private final Reading<Groups> groups;
+    private final Reading<Groups> ownGroups;
+    private final Reading<Logs> logs;
+
+    /** @param clockMs a monotonic clock, with any origin */
+    public ClusterReadings(BrokerInsight node, LongSupplier clockMs) {
+        this.node = node;
+        this.borrowed =
+                new Reading<>(new MetadataSource(node.brokers(), node.listener(), newCalls()), threads, clockMs);
+        this.groups =
+                new Reading<>(new GroupSource(this::layout, newCalls(), leader -> true, clockMs), threads, clockMs);
+        this.ownGroups = new Reading<>(
+                new GroupSource(
+                        () -> Optional.of(Layout.announced(node.metadata().current())),
+                        newCalls(),
+                        leader -> leader == node.brokerId(),
+                        clockMs),
+                threads,
+                clockMs);
+        this.logs = new Reading<>(new LogSource(this::layout, newCalls(), clockMs), threads, clockMs);
+    }
+
+    /** Each reading has its own connections, so that a slow reading does not hold up the others. */
+    private BrokerCalls newCalls() {
+        return new BrokerCalls(node.brokers(), node.listener(), threads);
+    }
+
+    /**
+     * The metadata as announced, or as a broker reports it if this node gets no announcements; empty if it is not
+     * known.
+     */
+    public Optional<Layout> layout() {
+        return node.brokers().getsAnnouncements()
+                ? Optional.of(node.metadata().current())
+                        .filter(now -> !now.aliveBrokers().isEmpty())
+                        .map(Layout::announced)
+                : borrowed.get().map(Reading.Sample::value);
+    }
+
+    /** The groups of the whole cluster. */
+    public Reading<Groups> groups() {
+        return groups;
+    }
+
+    public Reading<Logs> logs() {
+        return logs;
+    }
+
+    /** Starts the reading that {@link #ownGroups} waits for. */
+    public void prepareOwnGroups() {
+        ownGroups.refresh();
+    }
+
+    /**
+     * The groups that this broker coordinates now, so that no two brokers return the same group; empty if they are not
+     * known.
+     */
+    public Optional<Groups> ownGroups() {
+        Optional<Groups> read = ownGroups.getOrLast().map(Reading.Sample::value);
+        MetadataSnapshot now = node.metadata().current();
+        OptionalInt self = OptionalInt.of(node.brokerId());
+        return read.map(found -> new Groups(
+                found.all().stream()
+                        .filter(group ->
+                                GroupSource.coordinator(now, group.id()).equals(self))
+                        .toList(),
+                found.problems()));
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        List.of(borrowed, groups, ownGroups, logs).forEach(Reading::release);
+    }
+}

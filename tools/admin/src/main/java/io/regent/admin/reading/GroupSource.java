@@ -1,0 +1,183 @@
+package io.regent.admin.reading;
+
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+import io.regent.admin.reading.BrokerCalls.Question;
+import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.metadata.PartitionMetadata;
+import io.regent.broker.metadata.TopicMetadata;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * Reads groups from their coordinators, and then the end offsets of their partitions from the leaders, each partition
+ * once.
+ */
+final class GroupSource implements Reading.Source<Groups> {
+    private static final Comparator<Group> LARGEST_LAG_FIRST =
+            Comparator.comparingLong((Group group) -> -group.lag().orElse(-1)).thenComparing(Group::id);
+
+    private static final Comparator<Group.Position> BY_NAME =
+            Comparator.comparing(Group.Position::topic).thenComparingInt(Group.Position::partition);
+
+    private final Supplier<Optional<Layout>> layouts;
+    private final BrokerCalls brokers;
+    private final Rights rights;
+    private final IntPredicate wanted;
+
+    /**
+     * @param wanted selects partitions of {@code __consumer_offsets} by the id of their leader, which is -1 without one
+     */
+    GroupSource(Supplier<Optional<Layout>> layouts, BrokerCalls brokers, IntPredicate wanted, LongSupplier clockMs) {
+        this.layouts = layouts;
+        this.brokers = brokers;
+        this.rights = new Rights(brokers, clockMs);
+        this.wanted = wanted;
+    }
+
+    /** The broker that coordinates a group; empty if there is none. */
+    static OptionalInt coordinator(MetadataSnapshot now, String group) {
+        return now.topic(Topic.GROUP_METADATA_TOPIC_NAME)
+                .flatMap(offsets -> offsets.partition(Utils.abs(group.hashCode()) % offsets.partitionCount()))
+                .filter(state -> now.isAlive(state.leader()))
+                .map(state -> OptionalInt.of(state.leader()))
+                .orElse(OptionalInt.empty());
+    }
+
+    @Override
+    public Optional<Groups> read() throws InterruptedException {
+        Optional<Layout> layout = layouts.get();
+        return layout.isEmpty() ? Optional.empty() : Optional.of(read(layout.get()));
+    }
+
+    private Groups read(Layout layout) throws InterruptedException {
+        MetadataSnapshot now = layout.snapshot();
+        Set<String> problems = new LinkedHashSet<>(layout.problems());
+        SortedMap<Integer, Coordinated> answers = brokers.ask(
+                new Question<>("groups", 0, broker -> Coordinated.read(broker, now)),
+                now,
+                coordinators(now, problems),
+                problems);
+        answers.values().forEach(answer -> problems.addAll(answer.problems()));
+        // The ends are read after the committed offsets, which a consumer could otherwise have moved beyond them.
+        Table<String, Integer, Long> ends = ends(now, answers.values(), problems);
+        Map<String, Group> groups = new HashMap<>();
+        answers.forEach((broker, answer) -> answer.groups().forEach((id, state) -> {
+            // While a group moves, two brokers may list it.
+            if (!groups.containsKey(id) || coordinator(now, id).equals(OptionalInt.of(broker))) {
+                groups.put(id, new Group(id, broker, state.map(found -> details(now, found, ends))));
+            }
+        }));
+        Optional<Group> readable = groups.values().stream()
+                .filter(group -> group.details().isPresent())
+                .findFirst();
+        if (!answers.isEmpty()) {
+            rights.check(
+                    now,
+                    readable.map(Group::coordinator).orElse(answers.firstKey()),
+                    readable.map(Group::id),
+                    problems);
+        }
+        return new Groups(groups.values().stream().sorted(LARGEST_LAG_FIRST).toList(), List.copyOf(problems));
+    }
+
+    private Set<Integer> coordinators(MetadataSnapshot now, Set<String> problems) {
+        Set<Integer> leaders = now.topic(Topic.GROUP_METADATA_TOPIC_NAME).stream()
+                .flatMap(TopicMetadata::partitions)
+                .map(PartitionMetadata::leader)
+                .filter(wanted::test)
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (leaders.removeIf(leader -> !now.isAlive(leader))) {
+            problems.add("Groups may be missing: partitions of " + Topic.GROUP_METADATA_TOPIC_NAME + " have no leader");
+        }
+        return leaders;
+    }
+
+    private Table<String, Integer, Long> ends(
+            MetadataSnapshot now, Collection<Coordinated> answers, Set<String> problems) throws InterruptedException {
+        Table<String, Integer, TopicPartition> partitions = HashBasedTable.create();
+        answers.stream()
+                .flatMap(answer -> answer.groups().values().stream())
+                .flatMap(Optional::stream)
+                .flatMap(Coordinated.State::partitions)
+                .filter(now::contains)
+                .forEach(partition -> partitions.put(partition.topic(), partition.partition(), partition));
+        Map<Integer, List<TopicPartition>> led = LeaderOffsets.byLeader(now, partitions.values().stream());
+        if (led.values().stream().mapToInt(List::size).sum() < partitions.size()) {
+            problems.add("Lag is missing: partitions that groups read have no leader");
+        }
+        Table<String, Integer, Long> ends = HashBasedTable.create();
+        Question<LeaderOffsets> question = new Question<>(
+                "end offsets",
+                partitions.size(),
+                leader -> LeaderOffsets.read(leader, led.get(leader.node().id()), ListOffsetsRequest.LATEST_TIMESTAMP));
+        brokers.ask(question, now, led.keySet(), problems).forEach((leader, found) -> {
+            ends.putAll(found.offsets());
+            problems.addAll(found.problems(leader));
+        });
+        return ends;
+    }
+
+    /** It leaves out deleted partitions, whose offsets a coordinator may still have. */
+    private static Group.Details details(
+            MetadataSnapshot now, Coordinated.State state, Table<String, Integer, Long> ends) {
+        Map<TopicPartition, String> readers = new HashMap<>();
+        state.group()
+                .members()
+                .forEach(member -> member.partitions().forEach(partition -> readers.put(partition, member.id())));
+        List<Group.Position> positions = state.partitions()
+                .distinct()
+                .filter(now::contains)
+                .map(partition -> new Group.Position(
+                        partition.topic(),
+                        partition.partition(),
+                        Known.of(state.committed().get(partition)),
+                        Known.of(ends, partition),
+                        Optional.ofNullable(readers.get(partition))))
+                .sorted(BY_NAME)
+                .toList();
+        return new Group.Details(
+                state.group().type(),
+                state.group().state(),
+                state.group().members(),
+                positions,
+                Group.lagOf(positions),
+                uncommittedPartitions(now, positions));
+    }
+
+    /** Counted from the topics, since a group without members has no position in a partition that it has never read. */
+    private static long uncommittedPartitions(MetadataSnapshot now, List<Group.Position> positions) {
+        long all = positions.stream()
+                .map(Group.Position::topic)
+                .distinct()
+                .flatMap(topic -> now.topic(topic).stream())
+                .mapToLong(TopicMetadata::partitionCount)
+                .sum();
+        return all
+                - positions.stream()
+                        .filter(position -> position.committed().isPresent())
+                        .count();
+    }
+
+    @Override
+    public void release() {
+        brokers.release();
+    }
+}

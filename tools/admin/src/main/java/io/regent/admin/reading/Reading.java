@@ -1,0 +1,176 @@
+package io.regent.admin.reading;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A value that costs the brokers some work. It is read only when somebody asks, one reading serves all who ask, and the
+ * interval between readings grows with their duration. Any thread.
+ */
+public final class Reading<T> {
+    // Operators configure the level by this name.
+    private static final Logger LOG = LoggerFactory.getLogger("io.regent.view.reading.Reading");
+
+    static final long MIN_INTERVAL_MS = 1_000;
+
+    /**
+     * The interval is this multiple of a reading's duration, so that the brokers are left alone for 95 % of the time.
+     */
+    static final int INTERVAL_PER_DURATION = 20;
+
+    private static final long MAX_INTERVAL_MS = 60_000;
+
+    /**
+     * A value is outdated after two intervals and this time, which lets a reading outlast a broker that does not
+     * respond.
+     */
+    static final long GRACE_MS = 3_000;
+
+    /**
+     * Longer than the usual intervals of scrapes. After this time without a request, the value and the connections are
+     * released.
+     */
+    private static final long KEEP_MS = 120_000;
+
+    /**
+     * How long callers wait for a reading, from its start, if a recent value exists. This is enough for healthy
+     * brokers.
+     */
+    private static final long SHORT_WAIT_MS = 100;
+
+    /**
+     * The wait if no recent value exists. It exceeds {@link BrokerCalls#MIN_PATIENCE_MS}, and leaves time to respond
+     * within a second.
+     */
+    private static final long LONG_WAIT_MS = 700;
+
+    /** Takes the readings, one at a time. */
+    interface Source<T> {
+        /** Takes a reading, blocking until it is done. Returns empty if nothing can be read at present. */
+        Optional<T> read() throws InterruptedException;
+
+        /** Closes the connections and drops what it remembers; a later reading begins anew. Any thread. */
+        void release();
+    }
+
+    /** @param atMs when the reading began, in milliseconds since 1970 */
+    public record Sample<T>(T value, long atMs) {}
+
+    private final Source<T> source;
+    private final Executor threads;
+    private final LongSupplier clockMs;
+
+    // Guarded by this.
+    private CompletableFuture<Void> newest = CompletableFuture.completedFuture(null);
+    private long startedMs;
+    private long waitMs;
+    private long lastDurationMs;
+    private long intervalMs = MIN_INTERVAL_MS;
+    private Optional<Sample<T>> sample = Optional.empty();
+    private long sampledMs;
+
+    /** @param clockMs a monotonic clock, with any origin */
+    Reading(Source<T> source, Executor threads, LongSupplier clockMs) {
+        this.source = source;
+        this.threads = threads;
+        this.clockMs = clockMs;
+        this.startedMs = clockMs.getAsLong() - MIN_INTERVAL_MS;
+    }
+
+    /** Starts a reading if one is due, so that it runs while the caller does other work before {@link #get}. */
+    public synchronized void refresh() {
+        long nowMs = clockMs.getAsLong();
+        if (newest.isDone() && nowMs - startedMs >= intervalMs) {
+            waitMs = sample.isPresent() && nowMs - sampledMs < 2 * intervalMs ? SHORT_WAIT_MS : LONG_WAIT_MS;
+            startedMs = nowMs;
+            try {
+                newest = CompletableFuture.runAsync(() -> read(nowMs), threads);
+            } catch (RejectedExecutionException e) {
+                LOG.debug("Did not start a reading of the brokers, since the admin endpoint is closing", e);
+            }
+        }
+    }
+
+    /**
+     * Returns the current value, possibly after a short wait. The result is empty if the value is missing or outdated.
+     */
+    public Optional<Sample<T>> get() {
+        await();
+        synchronized (this) {
+            return sample.filter(found -> clockMs.getAsLong() - sampledMs <= 2 * intervalMs + GRACE_MS);
+        }
+    }
+
+    /**
+     * Like {@link #get}, but also returns an outdated value. Otherwise a scraper would never see a reading that takes
+     * longer than the wait.
+     */
+    public Optional<Sample<T>> getOrLast() {
+        await();
+        synchronized (this) {
+            return sample;
+        }
+    }
+
+    private void await() {
+        CompletableFuture<Void> done;
+        synchronized (this) {
+            refresh();
+            done = newest.copy()
+                    .completeOnTimeout(null, startedMs + waitMs - clockMs.getAsLong(), TimeUnit.MILLISECONDS);
+        }
+        done.join();
+    }
+
+    private void read(long startMs) {
+        long atMs = System.currentTimeMillis();
+        Optional<T> value = Optional.empty();
+        try {
+            value = source.read();
+        } catch (InterruptedException | RejectedExecutionException e) {
+            LOG.debug("Abandoned a reading of the brokers, since the admin endpoint is closing", e);
+            source.release();
+        } catch (RuntimeException e) {
+            LOG.error("A reading of the brokers failed unexpectedly; its values are shown as not known", e);
+        }
+        ended(value.map(found -> new Sample<>(found, atMs)), startMs);
+        CompletableFuture.delayedExecutor(KEEP_MS, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> releaseIfLast(startMs));
+    }
+
+    private synchronized void ended(Optional<Sample<T>> found, long startMs) {
+        long nowMs = clockMs.getAsLong();
+        if (found.isPresent()) {
+            // One slow reading says little: it may have loaded classes, logged in, or met a hung broker.
+            long usualMs = Math.min(lastDurationMs, nowMs - startMs);
+            intervalMs = Math.clamp(usualMs * INTERVAL_PER_DURATION, MIN_INTERVAL_MS, MAX_INTERVAL_MS);
+            lastDurationMs = nowMs - startMs;
+            LOG.debug(
+                    "{} took {} ms; the next one is due after {} ms",
+                    source.getClass().getSimpleName(),
+                    lastDurationMs,
+                    intervalMs);
+            sample = found;
+            sampledMs = nowMs;
+        } else if (nowMs - sampledMs > KEEP_MS) {
+            sample = Optional.empty();
+        }
+    }
+
+    private synchronized void releaseIfLast(long startMs) {
+        if (startedMs == startMs) {
+            release();
+        }
+    }
+
+    synchronized void release() {
+        sample = Optional.empty();
+        source.release();
+    }
+}

@@ -1,0 +1,104 @@
+package io.regent.admin.replicas;
+
+import com.google.common.collect.Sets;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
+import io.regent.admin.operations.BrokerQueries;
+import io.regent.admin.operations.ClusterBrokers;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.operations.PlanReport;
+import io.regent.admin.output.Output;
+import io.regent.common.Printable;
+import io.regent.controller.core.planner.Goal;
+import io.regent.controller.core.planner.Layout;
+import io.regent.controller.zk.shared.OperationZnodes;
+import io.regent.metadata.BrokerDisks;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What the planner starts from.
+ *
+ * @param drain the brokers that the plan marks as drained
+ * @param warnings sentences about what is not known
+ */
+public record PlanInput(Layout layout, SortedSet<Integer> drain, List<String> warnings) {
+
+    /** @param readsSizes whether the brokers are asked for the sizes of their logs */
+    public static PlanInput read(
+            OperatedCluster cluster, Set<Integer> drain, Goal.Measure measure, boolean readsSizes) {
+        OperationZnodes.Stored stored = cluster.read();
+        ClusterImage read = cluster.image(stored.marks());
+        requireKnown(drain, ClusterBrokers.known(read));
+        OperatedCluster.WithMinIsr completed = cluster.withMinIsr(cluster.withOfflineReplicas(read));
+        ClusterImage image = completed
+                .image()
+                .edit()
+                .setOperations(read.operations().withMarks(stored.marks().withDrained(drain)))
+                .image();
+        List<String> warnings = new ArrayList<>();
+        completed.gap().ifPresent(gap -> warnings.add("Cannot read " + gap + ", so the plan may violate it."));
+        stored.openPlan()
+                .ifPresent(open -> warnings.add("Plan " + open.id()
+                        + (PlanReport.isStuck(stored)
+                                ? " is stuck; applying a plan with moves replaces it."
+                                : " has not ended, so replicas are still moving; plan again when it has.")));
+        Map<Integer, BrokerDisks> disks = readsSizes ? disks(cluster.disks(image), measure, warnings) : Map.of();
+        image.brokers().keySet().stream()
+                .filter(id -> !image.offlineReplicas(id).isEmpty())
+                .forEach(id -> warnings.add("A log directory of broker " + id + " has failed, with "
+                        + Units.count(image.offlineReplicas(id).size(), "replica") + "."));
+        disks.forEach((id, reported) -> leftovers(id, reported, image).ifPresent(warnings::add));
+        Set<PartitionId> refusing = cluster.refusingWrites(image);
+        Layout layout = Layout.of(image, disks)
+                .withEach(each -> refusing.contains(each.id())
+                        ? each.withMinIsr(each.origin().size())
+                        : each);
+        return new PlanInput(layout, new TreeSet<>(drain), warnings);
+    }
+
+    /** Kafka's brokers keep the logs of replicas that were moved away while they were down. */
+    private static Optional<String> leftovers(int id, BrokerDisks reported, ClusterImage image) {
+        long bytes = reported.logBytes().entrySet().stream()
+                .filter(log ->
+                        !image.assignment(log.getKey()).stored().replicas().contains(id))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+        return bytes == 0
+                ? Optional.empty()
+                : Optional.of("Broker " + id + " stores " + Units.bytes(bytes)
+                        + " in logs that are not assigned to it, which the table leaves out.");
+    }
+
+    private static Map<Integer, BrokerDisks> disks(
+            BrokerQueries.Responses<BrokerDisks> disks, Goal.Measure measure, List<String> warnings) {
+        SortedMap<Integer, String> failures = disks.failures();
+        if (!failures.isEmpty()) {
+            String reason = "the sizes on " + Output.brokers(failures.keySet()) + " ("
+                    + failures.firstEntry().getValue() + ")";
+            if (measure == Goal.Measure.SIZE) {
+                throw new CommandFailure(
+                        Printable.of("--by size needs " + reason + "; give --sizes, or plan --by count"));
+            }
+            warnings.add("Cannot read " + reason + ", so the plan may fill a disk there.");
+        }
+        return disks.values();
+    }
+
+    /** @throws CommandFailure if a broker to drain is unknown */
+    public static void requireKnown(Set<Integer> drain, Set<Integer> known) {
+        Set<Integer> unknown = Sets.difference(drain, known);
+        if (!unknown.isEmpty()) {
+            throw new CommandFailure(
+                    "--drain names the unknown " + Output.brokers(unknown) + "; known are " + Output.brokers(known));
+        }
+    }
+}

@@ -1,0 +1,6 @@
+/**
+ * This package selects partitions, and reads their ranges of offsets.
+ *
+ * <p>Begin with {@code Selection}.
+ */
+package io.regent.admin.topics;

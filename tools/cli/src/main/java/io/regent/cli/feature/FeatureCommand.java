@@ -1,0 +1,21 @@
+package io.regent.cli.feature;
+
+import io.regent.cli.common.Mistakes;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The {@code regent feature} command: only a parent of the others. */
+@Command(
+        name = "feature",
+        description = "List, enable and disable the group protocols of Kafka 4's clients.",
+        subcommands = {FeatureListCommand.class, FeatureSwitchCommand.Enable.class, FeatureSwitchCommand.Disable.class})
+public final class FeatureCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw Mistakes.missingSubcommand(spec);
+    }
+}

@@ -1,0 +1,26 @@
+package io.regent.cli.group;
+
+import io.regent.cli.common.Mistakes;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The {@code regent group} command: only a parent of the others. */
+@Command(
+        name = "group",
+        description = "Show consumer groups with their lag, reset their offsets, and delete them.",
+        subcommands = {
+            GroupListCommand.class,
+            GroupDescribeCommand.class,
+            GroupResetCommand.class,
+            GroupDeleteCommand.class
+        })
+public final class GroupCommand implements Runnable {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        throw Mistakes.missingSubcommand(spec);
+    }
+}

@@ -1,0 +1,171 @@
+package io.regent.cli.health;
+
+import com.google.common.collect.ImmutableMap;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.Background;
+import io.regent.admin.connect.Contact;
+import io.regent.admin.connect.Destination;
+import io.regent.admin.connect.ZooKeeperProbe;
+import io.regent.admin.health.ClusterHealth;
+import io.regent.admin.health.HealthReports;
+import io.regent.admin.output.Output;
+import io.regent.cli.client.ClientOptions;
+import io.regent.cli.client.RequestTimeout;
+import io.regent.local.cluster.LocalCluster;
+import io.regent.local.cluster.NodeName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code regent health}. */
+@Command(
+        name = "health",
+        description = {
+            "Check a cluster, and exit with 0 if it is healthy.",
+            "Exits with 1 if a broker is down or unreachable, a log directory with replicas has failed, a disk has stalled, there is no controller, a partition has no leader, is below"
+                    + " min.insync.replicas or takes no writes for another reason that a broker reports, or a local cluster's ZooKeeper does not respond. Under-replicated partitions are only a warning."
+        })
+public final class HealthCommand implements Callable<Integer> {
+    /** One wait for the first broker, and one for all others. */
+    private static final int WAITS = 2;
+
+    /** Of the timeout, kept back so that the last wait ends with its own reason. */
+    private static final int RESERVE_PERCENT = 10;
+
+    @Option(
+            names = "--broker-only",
+            description =
+                    "Check only that the one broker at --bootstrap-server serves clients, whatever the state of the others.")
+    private boolean brokerOnly;
+
+    @Mixin
+    private ClientOptions options;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            defaultValue = "10s",
+            converter = RequestTimeout.Converter.class,
+            description = "The limit for the whole check (default: ${DEFAULT-VALUE}).")
+    private Duration timeout;
+
+    @Override
+    public Integer call() {
+        ClientOptions.Target target = options.target();
+        return brokerOnly ? checkBroker(target) : checkCluster(target);
+    }
+
+    /** Uses no advertised address: inside a container it may be unreachable. */
+    private int checkBroker(ClientOptions.Target target) {
+        Destination destination = target.destination();
+        if (destination.addresses().size() > 1) {
+            throw new CommandFailure(
+                    "--broker-only needs the address of one broker: give --bootstrap-server HOST:PORT");
+        }
+        HealthReports reports = HealthReports.request(destination.addresses(), destination.settings(), timeout);
+        List<String> problems = new ArrayList<>();
+        try {
+            Contact.first(destination, timeout).close();
+        } catch (CommandFailure e) {
+            problems.add(e.getMessage());
+        }
+        problems.addAll(reports.stalls());
+        return report(
+                Optional.of("the broker at " + destination.addresses().getFirst() + " serves clients")
+                        .filter(summary -> problems.isEmpty()),
+                problems,
+                List.of(),
+                Map.of());
+    }
+
+    private int checkCluster(ClientOptions.Target target) {
+        Destination destination = target.destination();
+        Duration wait = Duration.ofMillis(Math.max(1, timeout.toMillis() * (100 - RESERVE_PERCENT) / 100 / WAITS));
+        Optional<CompletableFuture<Boolean>> pendingZooKeeper = target.local()
+                .filter(local -> local.state().hasZooKeeper())
+                .map(local -> Background.start(() -> hasQuorum(local))
+                        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS));
+        // A broker that has been replaced is missing from the metadata, but may be among these addresses.
+        HealthReports ofAddresses = HealthReports.request(destination.addresses(), destination.settings(), wait);
+        CompletableFuture<ClusterHealth> pending = Background.start(() -> {
+                    options.requireRunning(target);
+                    return ClusterHealth.read(destination, wait, Contact::metadata);
+                })
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+
+        Optional<String> failure = Background.failureOf(pending);
+        Optional<ClusterHealth> cluster = failure.isPresent() ? Optional.empty() : Optional.of(pending.join());
+        Optional<Boolean> zooKeeper = pendingZooKeeper.map(CompletableFuture::join);
+        List<String> problems =
+                new ArrayList<>(cluster.map(ClusterHealth::problems).orElseGet(() -> List.of(failure.orElseThrow())));
+        if (!problems.isEmpty()) {
+            problems.addAll(ofAddresses.stalls().stream()
+                    .filter(stall -> !problems.contains(stall))
+                    .distinct()
+                    .toList());
+        }
+        if (!zooKeeper.orElse(true)) {
+            problems.add("ZooKeeper at " + target.local().orElseThrow().zooKeeperConnect()
+                    + " does not respond, so no failover is possible");
+        }
+        List<String> warnings =
+                new ArrayList<>(cluster.map(ClusterHealth::warnings).orElse(List.of()));
+        if (zooKeeper.orElse(false)) {
+            warnings.addAll(missingServers(target.local().orElseThrow()));
+        }
+        return report(
+                cluster.map(ClusterHealth::summary),
+                problems,
+                warnings,
+                ImmutableMap.of(
+                        "controller", cluster.flatMap(ClusterHealth::controller),
+                        "brokers", cluster.map(ClusterHealth::brokers),
+                        "partitions", cluster.map(known -> known.partitions().document()),
+                        "zooKeeperReachable", zooKeeper));
+    }
+
+    private static List<String> missingServers(LocalCluster local) {
+        List<NodeName> running = local.runningZooKeepers();
+        return local.state().zooKeepers().stream()
+                .filter(server -> !running.contains(server))
+                .map(server ->
+                        local.state().displayNameOf(server) + " is not running; the other servers are still a quorum")
+                .toList();
+    }
+
+    /** A server that has lost its quorum does not serve, so one is enough. */
+    private boolean hasQuorum(LocalCluster local) {
+        return local.runningZooKeepers().stream()
+                .anyMatch(server -> ZooKeeperProbe.serves(
+                        local.hostOf(server),
+                        local.portOf(server),
+                        (int) timeout.toMillis(),
+                        local.clientSettings().zooKeeper()));
+    }
+
+    private int report(Optional<String> summary, List<String> problems, List<String> warnings, Map<String, ?> details) {
+        List<String> lines = new ArrayList<>();
+        lines.add((problems.isEmpty() ? "Healthy" : "Unhealthy")
+                + summary.map(text -> ": " + text).orElse("") + ".");
+        problems.forEach(problem -> lines.add("  problem: " + problem));
+        warnings.forEach(warning -> lines.add("  warning: " + warning));
+        options.output()
+                .result(
+                        lines,
+                        ImmutableMap.<String, Object>builder()
+                                .put("healthy", problems.isEmpty())
+                                .put("problems", problems)
+                                .put("warnings", warnings)
+                                .putAll(details)
+                                .buildOrThrow());
+        return Output.exitCode(problems.isEmpty());
+    }
+}

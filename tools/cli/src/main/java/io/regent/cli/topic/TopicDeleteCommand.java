@@ -1,0 +1,90 @@
+package io.regent.cli.topic;
+
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
+import io.regent.admin.connect.ClusterClient;
+import io.regent.cli.client.ClientOptions;
+import io.regent.cli.client.Outcomes;
+import io.regent.cli.client.RequestTimeout;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code regent topic delete}. */
+@Command(
+        name = "delete",
+        description = {"Delete topics with all their records.", "If one of the names is wrong, no topic is deleted."})
+final class TopicDeleteCommand implements Callable<Integer> {
+    @Parameters(arity = "1..*", paramLabel = "NAME", description = "The topics. A name is never a pattern.")
+    private List<String> names;
+
+    @Option(names = "--if-exists", description = "Skip a topic that does not exist, instead of failing.")
+    private boolean ifExists;
+
+    @Mixin
+    private ClientOptions options;
+
+    @Mixin
+    private RequestTimeout timeout;
+
+    @Override
+    public Integer call() {
+        try (ClusterClient cluster = options.connect(timeout.get())) {
+            List<String> wanted = names.stream().distinct().toList();
+            List<String> existing =
+                    wanted.stream().filter(name -> exists(cluster, name)).toList();
+            Map<String, KafkaFuture<Void>> results =
+                    cluster.admin().deleteTopics(existing).topicNameValues();
+            Outcomes outcomes = new Outcomes("topics");
+            for (String name : wanted) {
+                if (results.containsKey(name)) {
+                    awaitDeleted(cluster, name, results.get(name), outcomes);
+                } else {
+                    outcomes.add(name, "absent", "There is no topic " + name + ".", Map.of());
+                }
+            }
+            return outcomes.print(options);
+        }
+    }
+
+    /** @throws CommandFailure if the topic must not be deleted, or must exist and does not */
+    private boolean exists(ClusterClient cluster, String name) {
+        Optional<TopicMetadata> topic = cluster.findTopic(name);
+        if (topic.isEmpty() && !ifExists) {
+            throw new CommandFailure(ClusterClient.unknown(
+                    "topic",
+                    name,
+                    cluster.topics().stream().map(TopicMetadata::topic).toList(),
+                    "see: " + cluster.destination().suggest("topic list")));
+        }
+        if (topic.filter(TopicMetadata::isInternal).isPresent()) {
+            throw new CommandFailure(name + " is an internal topic, which the brokers need; nothing was deleted");
+        }
+        return topic.isPresent();
+    }
+
+    private void awaitDeleted(ClusterClient cluster, String name, KafkaFuture<Void> result, Outcomes outcomes) {
+        try {
+            cluster.await(result, "delete topic " + name);
+        } catch (CommandFailure e) {
+            outcomes.fail(name, e.getMessage());
+            return;
+        }
+        if (cluster.awaitEverywhere(List.of(name), topic -> topic.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION)) {
+            outcomes.add(name, "deleted", "Deleted topic " + name + ".", Map.of());
+        } else {
+            outcomes.fail(
+                    name,
+                    "the deletion of topic " + name + " was accepted, but a broker still lists it after "
+                            + Units.duration(timeout.get()) + "; a client may have created it again");
+        }
+    }
+}

@@ -1,0 +1,258 @@
+package io.regent.cli.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Splitter;
+import io.regent.admin.health.ClusterHealth;
+import io.regent.admin.health.DiskFailure;
+import io.regent.admin.health.HealthReports;
+import io.regent.admin.health.PartitionHealth;
+import io.regent.broker.api.routing.HealthReport;
+import io.regent.cli.operations.CommandCluster;
+import io.regent.cli.records.Clients;
+import io.regent.testing.TestPorts;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the commands say about a cluster that loses its brokers. */
+class HealthTest {
+    /** The default of {@code offsets.topic.num.partitions}. */
+    private static final int OFFSETS_PARTITIONS = 50;
+
+    @TempDir
+    private Path directory;
+
+    private static JsonNode awaitHealth(Clients regent, String pointer, int size) {
+        return await().atMost(CommandCluster.TIMEOUT)
+                .until(
+                        () -> regent.run("health --json").json(),
+                        health -> health.at(pointer).size() == size);
+    }
+
+    @Test
+    void eachLostBrokerAddsItsConsequencesWhileTheLastOneStillServes() throws Exception {
+        try (CommandCluster cluster = new CommandCluster(directory, 3)) {
+            Clients regent = Clients.of(cluster);
+            cluster.createTopic("wide", Map.of(), List.of(List.of(1, 2, 3)));
+            cluster.createTopic("surviving", Map.of(), List.of(List.of(1)));
+            cluster.createTopic("single", Map.of(), List.of(List.of(2)));
+            cluster.createTopic(
+                    Topic.GROUP_METADATA_TOPIC_NAME, Map.of(), Collections.nCopies(OFFSETS_PARTITIONS, List.of(1)));
+            regent.consume("single -e -g readers").exitsWith(0);
+            regent.run("health").exitsWith(0);
+
+            cluster.stop(3);
+            awaitHealth(regent, "/brokers/down", 1);
+            assertThat(regent.run("health").exitsWith(1).out())
+                    .contains("problem: broker 3 is down", "warning: 1 partition under-replicated: wide-0");
+
+            cluster.stop(2);
+            awaitHealth(regent, "/partitions/leaderless", 1);
+            assertThat(regent.run("health").exitsWith(1).out())
+                    .contains(
+                            "brokers 2,3 are down",
+                            "1 partition without a leader: single-0",
+                            "1 partition below min.insync.replicas, refusing writes with acks=all: wide-0");
+            assertThat(regent.produce("a\nb\n", "wide --timeout 2s")
+                            .exitsWith(1)
+                            .err())
+                    .contains("2 of 2 lines were not written", "below min.insync.replicas");
+            assertThat(regent.run("topic describe single").exitsWith(0).out())
+                    .containsPattern("0 +none +2 .* unknown +unknown");
+            assertThat(regent.run("group list").exitsWith(0).out()).containsPattern("readers +Empty +0 +unknown");
+            List<String> brokers = Splitter.on(',').splitToList(regent.bootstrap());
+            new Clients(brokers.getFirst()).run("health --broker-only").exitsWith(0);
+            assertThat(new Clients(brokers.getLast())
+                            .run("health --broker-only")
+                            .exitsWith(1)
+                            .out())
+                    .contains("Connection refused");
+
+            cluster.stopZooKeeper();
+            regent.produce("a\n", "surviving").exitsWith(0);
+            assertThat(regent.run("health").exitsWith(1).out()).contains("brokers 2,3 are down", "single-0");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"health", "health --broker-only"})
+    @Timeout(30)
+    void aBrokerThatNeverRespondsIsUnhealthyAfterTheTimeout(String command) throws Exception {
+        try (ServerSocket silent = new ServerSocket(TestPorts.next(), 1, InetAddress.getLoopbackAddress())) {
+            JsonNode health = new Clients("127.0.0.1:" + silent.getLocalPort())
+                    .run(command + " --json --timeout 300ms")
+                    .exitsWith(1)
+                    .json();
+
+            assertThat(health.get("healthy").asBoolean(true)).isFalse();
+            assertThat(health.at("/problems/0").asText()).contains("no response in time");
+        }
+    }
+
+    @Test
+    void aLeaderOrIsrMemberThatDoesNotServeDoesNotCount() {
+        List<PartitionMetadata> partitions =
+                List.of(inSync(0, 3, 1), inSync(1, 1, 3), inSync(2, 1, 2, 3), inSync(3, 1, 2));
+
+        PartitionHealth health = PartitionHealth.of(
+                partitions, new PartitionHealth.Serving(Set.of(1, 2), Set.of()), partition -> Optional.of(2), Map.of());
+
+        assertThat(health.leaderless()).containsExactly(new TopicPartition("t", 0));
+        assertThat(health.underMinIsr()).containsExactly(new TopicPartition("t", 1));
+        assertThat(health.underReplicated()).containsExactly(new TopicPartition("t", 2));
+    }
+
+    @Test
+    void aFullIsrBelowTheMinimumRefusesWritesOnlyAtALeaderThatDoesNotCapIt() {
+        PartitionHealth health = PartitionHealth.of(
+                List.of(inSync(0, 1), inSync(1, 2), inSync(2, 2, 1)),
+                new PartitionHealth.Serving(Set.of(1, 2), Set.of(2)),
+                partition -> Optional.of(2),
+                Map.of());
+
+        assertThat(health.underMinIsr()).containsExactly(new TopicPartition("t", 1));
+        assertThat(health.warnings()).isEmpty();
+    }
+
+    @Test
+    void aReplicaThatIsBeingAddedIsMissingOnlyIfItIsOffline() {
+        PartitionHealth health = PartitionHealth.of(
+                List.of(lackingSecond(0), lackingSecond(1, 2), lackingSecond(2)),
+                new PartitionHealth.Serving(Set.of(1, 2), Set.of()),
+                partition -> Optional.of(1),
+                Map.of(new TopicPartition("t", 0), List.of(2), new TopicPartition("t", 1), List.of(2)));
+
+        assertThat(health.underReplicated())
+                .extracting(TopicPartition::partition)
+                .containsExactly(1, 2);
+    }
+
+    @Test
+    void aFailedDirectoryIsAProblemUntilItsReplicasAreReplaced() {
+        Map<String, Errors> failed = Map.of("/a", Errors.NONE, "/b", Errors.KAFKA_STORAGE_ERROR);
+
+        assertThat(withDirectories(failed, lackingSecond(0, 2)).problems())
+                .containsExactly("broker 2 has lost its log directory /b, with 1 replica");
+        assertThat(withDirectories(Map.of(), lackingSecond(0, 2)).problems())
+                .containsExactly("broker 2 has probably lost a log directory, with 1 replica");
+        assertThat(withDirectories(Map.of("/a", Errors.NONE), lackingSecond(0, 2))
+                        .problems())
+                .isEmpty();
+        assertThat(withDirectories(failed, inSync(0, 1)).problems()).isEmpty();
+        assertThat(withDirectories(failed, inSync(0, 1)).warnings())
+                .containsExactly("broker 2 has lost its log directory /b");
+    }
+
+    private static ClusterHealth withDirectories(Map<String, Errors> ofSecond, PartitionMetadata partition) {
+        return new ClusterHealth(
+                Optional.of(1),
+                List.of(1, 2),
+                new TreeSet<>(),
+                new TreeMap<>(),
+                DiskFailure.of(2, ofSecond, List.of(partition)).stream().toList(),
+                new PartitionHealth(1, List.of(), List.of(), List.of(), List.of()),
+                reports());
+    }
+
+    private static HealthReports reports(HealthReport... reports) {
+        return new HealthReports(
+                Stream.of(reports).map(CompletableFuture::completedFuture).toList());
+    }
+
+    private static List<String> problems(Optional<Integer> controller, HealthReport... reports) {
+        PartitionHealth inSync = new PartitionHealth(1, List.of(), List.of(), List.of(), List.of());
+        return new ClusterHealth(
+                        controller,
+                        List.of(1, 2),
+                        new TreeSet<>(),
+                        new TreeMap<>(),
+                        List.of(),
+                        inSync,
+                        reports(reports))
+                .problems();
+    }
+
+    @Test
+    void aStallIsAlwaysNamedAndALeadersOtherReasonsIfNothingElseIsWrong() {
+        HealthReport fenced = new HealthReport(false, List.of("broker 1 is fenced"));
+
+        assertThat(problems(Optional.of(1), HealthReport.NONE, fenced)).containsExactly("broker 1 is fenced");
+        assertThat(problems(Optional.empty(), fenced, HealthReport.ofStall(2)))
+                .containsExactly(
+                        "there is no active controller", "the disk of broker 2 has stalled, and has not recovered yet");
+    }
+
+    /** A partition on brokers 1 and 2, of which only the first is in sync. */
+    private static PartitionMetadata lackingSecond(int number, Integer... offline) {
+        return new PartitionMetadata(
+                Errors.NONE,
+                new TopicPartition("t", number),
+                Optional.of(1),
+                Optional.of(0),
+                List.of(1, 2),
+                List.of(1),
+                List.of(offline));
+    }
+
+    /** A partition whose first replica leads, and whose ISR has all replicas. */
+    private static PartitionMetadata inSync(int number, Integer... replicas) {
+        return new PartitionMetadata(
+                Errors.NONE,
+                new TopicPartition("t", number),
+                Optional.of(replicas[0]),
+                Optional.of(0),
+                List.of(replicas),
+                List.of(replicas),
+                List.of());
+    }
+
+    @Test
+    void underReplicationAloneIsNoProblemButAMissingControllerOrAnUnreachableBrokerIs() {
+        PartitionHealth catchingUp =
+                new PartitionHealth(1, List.of(), List.of(), List.of(new TopicPartition("t", 0)), List.of());
+
+        assertThat(new ClusterHealth(
+                                Optional.of(1),
+                                List.of(1, 2),
+                                new TreeSet<>(),
+                                new TreeMap<>(),
+                                List.of(),
+                                catchingUp,
+                                reports())
+                        .problems())
+                .isEmpty();
+        assertThat(new ClusterHealth(
+                                Optional.empty(),
+                                List.of(1, 2),
+                                new TreeSet<>(),
+                                new TreeMap<>(Map.of(2, "b:1 (unknown host)")),
+                                List.of(),
+                                catchingUp,
+                                reports())
+                        .problems())
+                .containsExactly(
+                        "there is no active controller",
+                        "cannot reach broker 2 at its advertised address b:1 (unknown host)");
+    }
+}

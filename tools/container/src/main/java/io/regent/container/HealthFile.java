@@ -1,0 +1,56 @@
+package io.regent.container;
+
+import io.regent.common.Printable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The line that {@code dist/container/health} reads: process id, state, time in seconds since 1970, and a sentence.
+ * Thread-safe.
+ */
+final class HealthFile {
+
+    // Operators configure the level by this name.
+    private static final Logger LOG = LoggerFactory.getLogger("io.regent.cli.container.HealthFile");
+
+    private final Path file;
+    private boolean isFinal;
+    private boolean hasWarned;
+
+    /** The file is in shared memory, which is writable even in a read-only container, and empty after a restart. */
+    HealthFile(ContainerFiles files) {
+        this.file = files.path("/dev/shm/regent-health");
+    }
+
+    synchronized void write(boolean isHealthy, String sentence) {
+        if (isFinal) {
+            return;
+        }
+        long pid = ProcessHandle.current().pid();
+        Path next = file.resolveSibling(file.getFileName() + "." + pid);
+        try {
+            Files.createDirectories(file.getParent());
+            Files.writeString(
+                    next,
+                    pid + (isHealthy ? " healthy " : " unhealthy ")
+                            + Instant.now().getEpochSecond() + " " + Printable.of(sentence) + "\n");
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            if (!hasWarned) {
+                LOG.warn("Cannot write {}, so the image's health check fails: {}", file, e.toString());
+            }
+            hasWarned = true;
+        }
+    }
+
+    /** The last line. */
+    synchronized void end(String sentence) {
+        write(false, sentence);
+        isFinal = true;
+    }
+}

@@ -1,0 +1,66 @@
+package io.regent.container;
+
+import com.google.common.primitives.Ints;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+
+/**
+ * Chooses the default number of replicas of the topics for offsets and transactions.
+ *
+ * <p>In doubt Kafka's default of three stays. Too many replicas fail visibly at the first use, whereas too few go
+ * unnoticed until a broker is lost.
+ */
+final class InternalTopics {
+
+    static final List<String> KEYS = List.of(
+            "offsets.topic.replication.factor",
+            "transaction.state.log.replication.factor",
+            "transaction.state.log.min.isr");
+
+    private static final int KAFKAS_REPLICAS = 3;
+
+    private InternalTopics() {}
+
+    /** Whether the user replicates topics by default, or asks anywhere for as many brokers as Kafka's default needs. */
+    static boolean isReplicationWanted(Draft draft, List<CreatableTopic> firstTopics) {
+        return number(draft, "default.replication.factor") > 1
+                || number(draft, "min.insync.replicas") > 1
+                || number(draft, "transaction.state.log.min.isr") > 1
+                || KEYS.stream().anyMatch(key -> number(draft, key) >= KAFKAS_REPLICAS)
+                || firstTopics.stream().anyMatch(topic -> topic.replicationFactor() >= KAFKAS_REPLICAS);
+    }
+
+    static void defaultToOneReplica(Draft draft) {
+        List<String> unset = unset(draft);
+        unset.forEach(key -> draft.setDefault(key, "1"));
+        if (!unset.isEmpty()) {
+            draft.note("The default of " + String.join(", ", unset)
+                    + " is 1 here, which suits a single broker; with more brokers set " + variables(unset));
+        }
+    }
+
+    static void explainKafkasDefault(Draft draft) {
+        List<String> unset = unset(draft);
+        if (!unset.isEmpty()) {
+            draft.note("By default the internal topics need " + KAFKAS_REPLICAS + " brokers; with fewer brokers set "
+                    + variables(unset));
+        }
+    }
+
+    /**
+     * A value that is not a number may be a reference that a config provider resolves later, so it counts as
+     * replication.
+     */
+    private static int number(Draft draft, String key) {
+        return draft.has(key) ? draft.get(key).map(Ints::tryParse).orElse(KAFKAS_REPLICAS) : 1;
+    }
+
+    private static List<String> unset(Draft draft) {
+        return KEYS.stream().filter(key -> !draft.has(key)).toList();
+    }
+
+    private static String variables(List<String> keys) {
+        return keys.stream().map(Variables::nameOf).collect(Collectors.joining(", "));
+    }
+}

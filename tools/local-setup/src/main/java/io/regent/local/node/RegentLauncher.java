@@ -1,0 +1,79 @@
+package io.regent.local.node;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Starts Regent's nodes with the JVM, the jars and the flags of this process.
+ *
+ * <p>Immutable; any thread.
+ */
+public final class RegentLauncher implements NodeLauncher {
+    private static final List<String> ZOOKEEPER_JVM =
+            BrokerJvm.with(BrokerJvm.QUICK_COMPILER_ONLY, "-Xms32m", "-Xmx1g", "-XX:+UseSerialGC");
+
+    private final List<String> brokerJvm;
+    private final List<String> zooKeeperJvm;
+
+    /**
+     * Brokers get the heap of {@code REGENT_HEAP_OPTS} or {@code KAFKA_HEAP_OPTS}, or else that of {@code bin/regent
+     * broker}.
+     */
+    public RegentLauncher() {
+        this(fromEnvironment());
+    }
+
+    /** @param brokerJvm heap and collector of the brokers */
+    public RegentLauncher(List<String> brokerJvm) {
+        this(brokerJvm, ZOOKEEPER_JVM);
+    }
+
+    /**
+     * @param brokerJvm heap and collector of the brokers
+     * @param zooKeeperJvm heap and collector of the ZooKeeper
+     */
+    public RegentLauncher(List<String> brokerJvm, List<String> zooKeeperJvm) {
+        this.brokerJvm = List.copyOf(brokerJvm);
+        this.zooKeeperJvm = List.copyOf(zooKeeperJvm);
+    }
+
+    @Override
+    public String name() {
+        return "Regent";
+    }
+
+    @Override
+    public List<String> zooKeeperCommand(Path properties) {
+        return foreground(zooKeeperJvm, "zookeeper", properties);
+    }
+
+    @Override
+    public List<String> brokerCommand(Path properties) {
+        return foreground(brokerJvm, "broker", properties);
+    }
+
+    private static List<String> foreground(List<String> jvm, String subcommand, Path properties) {
+        Path file = properties.toAbsolutePath();
+        List<String> options = new ArrayList<>(jvm);
+        options.addAll(RegentJvm.words(System.getenv("REGENT_JVM_OPTS")));
+        options.add("-Dregent.log.dir=" + file.resolveSibling("logs"));
+        return RegentJvm.commandWith(System.getenv("CLASSPATH"), options, subcommand, file.toString());
+    }
+
+    private static List<String> fromEnvironment() {
+        List<String> jvm = new ArrayList<>(BrokerJvm.regentsOwn());
+        jvm.addAll(BrokerJvm.QUICK_COMPILER_ONLY);
+        Stream.of("REGENT_HEAP_OPTS", "KAFKA_HEAP_OPTS")
+                .map(variable -> RegentJvm.words(System.getenv(variable)))
+                .filter(heap -> !heap.isEmpty())
+                .findFirst()
+                .ifPresent(heap -> {
+                    // The initial heap in conf/broker.jvm may be larger than the given limit.
+                    jvm.add("-Xms0");
+                    jvm.addAll(heap);
+                });
+        return jvm;
+    }
+}

@@ -1,0 +1,166 @@
+package io.regent.local.node;
+
+import com.google.common.collect.Maps;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.InputFile;
+import io.regent.broker.config.PropertiesFile;
+import io.regent.common.ExceptionText;
+import io.regent.zk.server.ZkServerSecurity;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The configuration of a ZooKeeper server, read by ZooKeeper's own parser: with the encoding that it uses, and with the
+ * file named by {@code dynamicConfigFile}, which may list the members of an ensemble.
+ *
+ * <p>Parsed once, by the thread that runs the server.
+ */
+public final class ZooKeeperConfig extends QuorumPeerConfig {
+    // Operators configure the level by this name.
+    private static final Logger LOG = LoggerFactory.getLogger("io.regent.cli.node.ZooKeeperConfig");
+
+    private static final List<String> DIRECTORIES = List.of("dataDir", "dataLogDir");
+    private static final String ADMIN_SERVER = "admin.enableServer";
+    /**
+     * Closing a TLS connection to a silent server waits for syncLimit once more, which would double the time until an
+     * election.
+     */
+    private static final List<String> CLOSE_ASYNCHRONOUSLY =
+            List.of("leader.closeSocketAsync", "learner.closeSocketAsync");
+
+    /** The directory that a server creates in its dataDir. */
+    private static final String SNAPSHOTS = "version-2";
+
+    private final Optional<Path> file;
+    private final Map<String, String> overrides;
+    private final Properties read = new Properties();
+
+    private ZooKeeperConfig(Optional<Path> file, Map<String, String> overrides) {
+        this.file = file;
+        this.overrides = Map.copyOf(overrides);
+    }
+
+    /** @param overrides keys that replace those of the file */
+    public static ZooKeeperConfig of(Path file, Map<String, String> overrides) {
+        return new ZooKeeperConfig(Optional.of(file), overrides);
+    }
+
+    /** Without a file. */
+    public static ZooKeeperConfig of(Map<String, String> properties) {
+        return new ZooKeeperConfig(Optional.empty(), properties);
+    }
+
+    /** @throws CommandFailure naming the error */
+    public void parse() {
+        PropertiesFile saved = file.map(path -> InputFile.properties(path, overrides))
+                .orElseGet(() -> new PropertiesFile(overrides, List.of()));
+        read.putAll(saved.values());
+        try {
+            parseValues();
+        } catch (IOException | ConfigException | IllegalArgumentException e) {
+            throw new CommandFailure(saved.withWarnings("invalid ZooKeeper configuration: " + reason(e)), e);
+        }
+        saved.warnings().forEach(LOG::warn);
+    }
+
+    private void parseValues() throws IOException, ConfigException {
+        if (file.filter(path -> !PropertiesFile.isStandardInput(path) && Files.isRegularFile(path))
+                .isPresent()) {
+            parse(file.get().toAbsolutePath().toString());
+        } else if (file.isPresent()
+                && (read.containsKey("dynamicConfigFile")
+                        || Boolean.parseBoolean(
+                                read.getProperty("reconfigEnabled", "").trim()))) {
+            throw new ConfigException(
+                    "with dynamicConfigFile or reconfigEnabled ZooKeeper rewrites the file, so it cannot be a pipe");
+        } else {
+            parseProperties(read);
+        }
+        if (getClientPortAddress() == null && getSecureClientPortAddress() == null) {
+            throw new ConfigException("clientPort is not set, nor is secureClientPort");
+        }
+    }
+
+    /**
+     * Puts the TLS and SASL settings into force in this JVM. To be called after {@link #parse}.
+     *
+     * @throws CommandFailure naming the key, the file and the fault
+     */
+    ZkServerSecurity installSecurity() {
+        Map<String, String> keys = Maps.fromProperties(read);
+        if (keys.containsKey(ZkServerSecurity.JAAS_FILE)) {
+            System.setProperty(
+                    ZkServerSecurity.JAAS_FILE,
+                    keys.get(ZkServerSecurity.JAAS_FILE).trim());
+        }
+        try {
+            return ZkServerSecurity.install(keys);
+        } catch (KafkaException e) {
+            throw new CommandFailure("invalid ZooKeeper configuration: " + e.getMessage(), e);
+        }
+    }
+
+    /** Called by ZooKeeper's parser with what the file holds, which {@link #parse()} has read already. */
+    @Override
+    public void parseProperties(Properties ofFile) throws IOException, ConfigException {
+        read.putIfAbsent(ADMIN_SERVER, "false");
+        CLOSE_ASYNCHRONOUSLY.forEach(key -> read.putIfAbsent(key, System.getProperty("zookeeper." + key, "true")));
+        for (String key : DIRECTORIES) {
+            if (!overrides.containsKey(key)) {
+                read.computeIfPresent(key, (same, dir) -> inUse(dir.toString().trim()));
+            }
+        }
+        for (String key : DIRECTORIES) {
+            // ZooKeeper's parser fails on these without naming the key.
+            if (read.containsKey(key)
+                    && new File(read.getProperty(key).trim()).getPath().matches("[^/]?")) {
+                throw new ConfigException(
+                        key + " is empty or too short: use an absolute path, or one that begins with ./");
+            }
+        }
+        // ZooKeeper's parser turns each key that it does not know into a system property, which JMX shows.
+        Properties withoutLogins = (Properties) read.clone();
+        withoutLogins.remove(ZkServerSecurity.JAAS_CONFIG);
+        super.parseProperties(withoutLogins);
+    }
+
+    /**
+     * ZooKeeper's parser reads the file as ISO 8859-1. If the path read as UTF-8 already holds a server's data, and the
+     * other one does not, use that: otherwise the server would start empty.
+     */
+    private static String inUse(String dir) {
+        String inUtf8 = new String(dir.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+        return !new File(dir, SNAPSHOTS).exists() && new File(inUtf8, SNAPSHOTS).exists() ? inUtf8 : dir;
+    }
+
+    private String reason(Exception e) {
+        String message = ExceptionText.ofRootCause(e);
+        return isAboutANumber(e) ? keyThatIsNoNumber(message) : message;
+    }
+
+    private static boolean isAboutANumber(Throwable e) {
+        return e instanceof NumberFormatException || (e.getCause() != null && isAboutANumber(e.getCause()));
+    }
+
+    /** ZooKeeper's parser reports the value but not the key. */
+    private String keyThatIsNoNumber(String message) {
+        return read.stringPropertyNames().stream()
+                .filter(key -> message.contains('"' + read.getProperty(key).strip() + '"'))
+                .sorted()
+                .findFirst()
+                .map(key -> key + " is not a number: " + read.getProperty(key))
+                .orElse(message);
+    }
+}

@@ -1,0 +1,111 @@
+package io.regent.migration;
+
+import io.regent.admin.common.CommandFailure;
+import io.regent.common.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+
+/** Changes files so that a crash or a power cut leaves either the old or the new state. Stateless. */
+public final class DurableFiles {
+    private DurableFiles() {}
+
+    /** Replaces a file by one that only the current user can read. */
+    public static void write(Path file, byte[] content) throws IOException {
+        finish(PrivateFiles.create(begin(file)), content, file);
+    }
+
+    /** Likewise, but what root writes goes to the owner of the model, since Kafka seldom runs as root. */
+    public static void write(Path file, byte[] content, Path model) throws IOException {
+        Path next = PrivateFiles.create(begin(file));
+        handOver(next, model);
+        finish(next, content, file);
+    }
+
+    /** Replaces a file that holds no secret, and keeps its owner and permissions. */
+    static void rewrite(Path file, byte[] content) throws IOException {
+        finish(Files.copy(file, begin(file), StandardCopyOption.COPY_ATTRIBUTES), content, file);
+    }
+
+    private static Path begin(Path file) throws IOException {
+        Files.deleteIfExists(unfinished(file));
+        return unfinished(file);
+    }
+
+    private static void finish(Path next, byte[] content, Path file) throws IOException {
+        Files.write(next, content, StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS);
+        Utils.flushFileIfExists(next);
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        Utils.flushDir(parent(file));
+    }
+
+    /** Leaves a directory that exists as it is. */
+    static void createDirectory(Path directory, Path model) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            handOver(Files.createDirectories(directory), model);
+            Utils.flushDir(parent(directory));
+        }
+    }
+
+    private static void handOver(Path created, Path model) throws IOException {
+        if (Files.getOwner(created).getName().equals("root")) {
+            Files.setOwner(created, Files.getOwner(model));
+        }
+    }
+
+    /** Deletes a file or an empty directory if it exists, and what an interrupted write has left of it. */
+    static void delete(Path file) throws IOException {
+        Files.deleteIfExists(unfinished(file));
+        if (Files.deleteIfExists(file)) {
+            Utils.flushDir(parent(file));
+        }
+    }
+
+    /** Where a file is written before it gets its name. */
+    static Path unfinished(Path file) {
+        return file.resolveSibling(file.getFileName() + ".unfinished");
+    }
+
+    /** Sorted; empty if the directory does not exist. */
+    static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.sorted().toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+
+    /** @throws CommandFailure unless a file of this name can be written */
+    public static void requireWritable(Path output) {
+        if (Files.exists(output) && !Files.isRegularFile(output)) {
+            throw new CommandFailure("--output " + output + " is not a regular file");
+        }
+        if (!Files.isDirectory(parent(output)) || !Files.isWritable(parent(output))) {
+            throw new CommandFailure("cannot write " + output + ": " + parent(output) + " is not a writable directory");
+        }
+    }
+
+    private static Path parent(Path file) {
+        return file.toAbsolutePath().getParent();
+    }
+
+    /** The messages of some exceptions are only a path. */
+    public static String reason(IOException failure) {
+        return failure.getMessage()
+                + switch (failure) {
+                    case AccessDeniedException denied -> ": permission denied";
+                    case NoSuchFileException missing -> ": no such file";
+                    case NotDirectoryException file -> ": not a directory";
+                    default -> "";
+                };
+    }
+}

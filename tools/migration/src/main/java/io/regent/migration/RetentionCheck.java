@@ -1,0 +1,112 @@
+package io.regent.migration;
+
+import com.google.common.collect.Maps;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.metadata.ConfigRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
+
+/**
+ * Notices properties with a shorter retention time than the broker has run with, as after a forgotten
+ * {@code --override}. Kafka 4 would delete the older records 30 s after its start. The evidence is a segment that the
+ * broker has kept although, by these properties, it had expired long before. It only reads; one thread.
+ */
+public final class RetentionCheck {
+    private static final String RETENTION = "log.retention.ms";
+    private static final String POLICY = "log.cleanup.policy";
+
+    /** Brokers look for expired segments every five minutes by default. */
+    private static final Duration GRACE = Duration.ofHours(1);
+
+    /** A timestamp and a relative offset. */
+    private static final int TIME_INDEX_ENTRY_BYTES = Long.BYTES + Integer.BYTES;
+
+    private final OldProperties old;
+
+    /** The broker's settings that take precedence over its old properties. */
+    private final Map<String, String> overriding;
+
+    private final Map<String, Map<String, String>> topics;
+
+    /** @param chosen the values of {@code --set} */
+    public RetentionCheck(OldProperties old, Map<String, String> chosen, KRaftNode broker, Snapshot snapshot) {
+        this.old = old;
+        this.topics = settings(snapshot, ConfigResource.Type.TOPIC);
+        this.overriding = new HashMap<>(chosen);
+        Map<String, Map<String, String>> brokers = settings(snapshot, ConfigResource.Type.BROKER);
+        overriding.putAll(brokers.getOrDefault("", Map.of()));
+        overriding.putAll(brokers.getOrDefault(Integer.toString(broker.id()), Map.of()));
+    }
+
+    private static Map<String, Map<String, String>> settings(Snapshot snapshot, ConfigResource.Type type) {
+        return snapshot.all(ConfigRecord.class)
+                .filter(setting -> setting.resourceType() == type.id())
+                .collect(Collectors.groupingBy(
+                        ConfigRecord::resourceName, Collectors.toMap(ConfigRecord::name, ConfigRecord::value)));
+    }
+
+    public void run(Map<TopicPartition, Path> logs, StepReport report) {
+        Duration retention = old.retention();
+        if (retention.isNegative() || overriding.containsKey(RETENTION)) {
+            return;
+        }
+        Maps.filterKeys(logs, partition -> expiresByDefault(partition.topic())).forEach((partition, log) -> {
+            try {
+                if (beginsBefore(
+                        log, lastRunning(log.getParent()).minus(retention).minus(GRACE))) {
+                    report.add(Problem.LOG_EXPIRED, partition.topic());
+                }
+            } catch (IOException e) {
+                report.add(Problem.NOT_CHECKED, "the age of " + log + " (" + DurableFiles.reason(e) + ")");
+            }
+        });
+    }
+
+    private boolean expiresByDefault(String topic) {
+        Map<String, String> own = topics.getOrDefault(topic, Map.of());
+        String defaultPolicy = overriding.getOrDefault(POLICY, old.resolved().getOrDefault(POLICY, "delete"));
+        return !own.containsKey("retention.ms")
+                && Kafka4Keys.list(own.getOrDefault("cleanup.policy", defaultPolicy))
+                        .contains("delete");
+    }
+
+    /** What has expired since the broker stopped is no evidence. */
+    private static Instant lastRunning(Path logDir) throws IOException {
+        Path marker = logDir.resolve(CleanShutdownFileHandler.CLEAN_SHUTDOWN_FILE_NAME);
+        return Files.exists(marker) ? Files.getLastModifiedTime(marker).toInstant() : Instant.now();
+    }
+
+    /** Whether the first segment was last written before this time, and has no later timestamp. */
+    private static boolean beginsBefore(Path log, Instant time) throws IOException {
+        Optional<Path> first = DurableFiles.list(log).stream()
+                .filter(file -> file.toString().endsWith(".log"))
+                .findFirst();
+        if (first.isEmpty() || Files.size(first.get()) == 0) {
+            return false;
+        }
+        Path index = Path.of(Utils.replaceSuffix(first.get().toString(), ".log", ".timeindex"));
+        return Files.getLastModifiedTime(first.get()).toInstant().isBefore(time)
+                && largestTimestamp(index).isBefore(time);
+    }
+
+    /** The index of an active segment ends in zeros, so its last entry is not the largest. */
+    private static Instant largestTimestamp(Path index) throws IOException {
+        ByteBuffer entries = ByteBuffer.wrap(Files.exists(index) ? Files.readAllBytes(index) : new byte[0]);
+        return Instant.ofEpochMilli(IntStream.range(0, entries.limit() / TIME_INDEX_ENTRY_BYTES)
+                .mapToLong(entry -> entries.getLong(entry * TIME_INDEX_ENTRY_BYTES))
+                .max()
+                .orElse(0));
+    }
+}

@@ -1,6 +1,0 @@
-/**
- * This package reads groups, their lag, logs and disks from the brokers on demand, and caches the results.
- *
- * <p>Begin with {@code ClusterReadings}, {@code Reading} and {@code BrokerCalls}.
- */
-package io.regent.view.reading;

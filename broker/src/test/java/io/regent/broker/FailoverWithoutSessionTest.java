@@ -4,6 +4,7 @@ import static io.regent.broker.SaslCluster.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.testing.TcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,8 +43,15 @@ class FailoverWithoutSessionTest {
     private static final List<Integer> PASSES_TO_3 = List.of(1, 3, 2);
     private static final String USER = "alice";
 
+    enum Cut {
+        /** Connections stay open, and nothing gets through. */
+        SILENT,
+        /** Connections are closed, and nothing gets through new ones. */
+        DISCONNECTED
+    }
+
     private SaslCluster cluster;
-    private ZooKeeperRoute route;
+    private TcpProxy route;
     private BrokerServer dying;
     private BrokerServer cutOff;
     private Admin admin;
@@ -50,10 +59,11 @@ class FailoverWithoutSessionTest {
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
         cluster = new SaslCluster(dir);
-        route = new ZooKeeperRoute(cluster.zooKeeperConnect());
+        String[] serverAndChroot = cluster.zooKeeperConnect().split("/", 2);
+        route = new TcpProxy(Utils.getPort(serverAndChroot[0]));
         dying = startBroker(1, cluster.zooKeeperConnect());
         BrokerServer successor = startBroker(2, cluster.zooKeeperConnect());
-        cutOff = startBroker(3, route.zooKeeperConnect());
+        cutOff = startBroker(3, route.address() + "/" + serverAndChroot[1]);
         cluster.newUser(cutOff, USER);
         soon().until(() -> SaslCluster.canLogIn(SaslCluster.asUser(dying, USER))
                 && SaslCluster.canLogIn(SaslCluster.asUser(successor, USER)));
@@ -86,16 +96,18 @@ class FailoverWithoutSessionTest {
 
     @AfterEach
     void stop() throws Exception {
-        route.restore();
+        route.resume();
         cluster.close();
         route.close();
     }
 
     @ParameterizedTest
     @EnumSource
-    void aBrokerLeadsFollowsAndCoordinatesUnderANewControllerWhileANewTopicWaits(ZooKeeperRoute.Cut cut)
-            throws Exception {
-        route.cut(cut);
+    void aBrokerLeadsFollowsAndCoordinatesUnderANewControllerWhileANewTopicWaits(Cut cut) throws Exception {
+        route.stall();
+        if (cut == Cut.DISCONNECTED) {
+            route.disconnect();
+        }
         admin.createTopics(List.of(new NewTopic(NEW.topic(), Map.of(0, List.of(3, 2)))
                         .configs(Map.of("max.message.bytes", "100"))))
                 .all()
@@ -117,7 +129,7 @@ class FailoverWithoutSessionTest {
                 .isEqualTo(3);
         assertThat(tooLarge).isNotDone();
 
-        route.restore();
+        route.resume();
 
         assertThatThrownBy(tooLarge::get).hasCauseInstanceOf(RecordTooLargeException.class);
     }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.security.TestCertificates;
+import io.regent.testing.TcpProxy;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.RetriedCall;
 import io.regent.zk.client.ZkHandle;
@@ -47,8 +48,8 @@ class MovingSessionTest {
     private Path dir;
 
     private SecuredZooKeeper zooKeeper;
-    private StallingProxy first;
-    private StallingProxy second;
+    private TcpProxy first;
+    private TcpProxy second;
 
     /** Only the first proxy responds afterwards, so sessions begin there, whichever they try first. */
     private ZkSettings start(boolean secure) throws Exception {
@@ -56,9 +57,9 @@ class MovingSessionTest {
         zooKeeper.start(
                 secure ? with(serverLogins(PASSWORD), serverTls(TestCertificates.broker())) : Map.of(),
                 SESSION_TIMEOUT_MS / 20);
-        first = new StallingProxy(zooKeeper.port());
-        second = new StallingProxy(zooKeeper.port());
-        second.stallAll();
+        first = new TcpProxy(zooKeeper.port());
+        second = new TcpProxy(zooKeeper.port());
+        second.stall();
         Map<String, String> keys = secure
                 ? with(with(login("kafka", PASSWORD), tls(TestCertificates.client())), ZkSecurity.SET_ACL, "true")
                 : Map.of();
@@ -89,7 +90,7 @@ class MovingSessionTest {
             await().atMost(LIMIT).until(() -> seen.contains("/changes/before"));
 
             second.resume();
-            first.stallAll();
+            first.stall();
 
             assertThat(RetriedCall.call(node, handle -> handle.set("/node", new byte[1], -1)))
                     .succeedsWithin(LIMIT);

@@ -7,10 +7,10 @@ import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.HostsFile;
 import io.regent.it.fixtures.ItCluster;
-import io.regent.it.fixtures.RejectingProxy;
 import io.regent.local.cluster.NodeName;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.testing.SilentAddress;
+import io.regent.testing.TcpProxy;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.net.BindException;
@@ -54,7 +54,7 @@ class ChangingNamesIT {
 
     private static HostsFile dns;
     private static ItCluster cluster;
-    private static RejectingProxy zooKeeper;
+    private static TcpProxy zooKeeper;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
@@ -70,7 +70,7 @@ class ChangingNamesIT {
     }
 
     private static void serveZooKeeperAt(String address) throws IOException {
-        zooKeeper = new RejectingProxy(address, ZOOKEEPER_PORT, cluster.local().portOf(NodeName.ZOOKEEPER));
+        zooKeeper = new TcpProxy(address, ZOOKEEPER_PORT, cluster.local().portOf(NodeName.ZOOKEEPER));
     }
 
     private static String nameOf(int broker) {

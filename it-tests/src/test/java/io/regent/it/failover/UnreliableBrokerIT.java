@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
-import io.regent.it.fixtures.RejectingProxy;
 import io.regent.local.node.RegentLauncher;
 import io.regent.local.process.Signal;
+import io.regent.testing.TcpProxy;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,7 +44,7 @@ class UnreliableBrokerIT {
 
     private record Way(int from, int to) {}
 
-    private static final Map<Way, RejectingProxy> PROXIES = new HashMap<>();
+    private static final Map<Way, TcpProxy> PROXIES = new HashMap<>();
     private static ItCluster cluster;
 
     @BeforeAll
@@ -62,7 +62,7 @@ class UnreliableBrokerIT {
         List<String> advertised = new ArrayList<>(List.of(clients));
         for (int from : BROKERS) {
             int port = TestPorts.next();
-            RejectingProxy proxy = new RejectingProxy(port);
+            TcpProxy proxy = TcpProxy.onTestPort(port);
             PROXIES.put(new Way(from, broker), proxy);
             listeners.add("FROM" + from + "://127.0.0.1:" + port);
             advertised.add("FROM" + from + "://127.0.0.1:" + proxy.port());
@@ -78,7 +78,7 @@ class UnreliableBrokerIT {
     @AfterAll
     static void stop() throws IOException {
         cluster.close();
-        for (RejectingProxy proxy : PROXIES.values()) {
+        for (TcpProxy proxy : PROXIES.values()) {
             proxy.close();
         }
     }
@@ -94,14 +94,14 @@ class UnreliableBrokerIT {
         int follower = brokers.get(followerAt);
         int third = brokers.get(3 - leaderAt - followerAt);
         String topic = create("cut-" + leaderAt + "-" + followerAt, leader, follower, third);
-        List<RejectingProxy> cut = new ArrayList<>(List.of(PROXIES.get(new Way(follower, leader))));
+        List<TcpProxy> cut = new ArrayList<>(List.of(PROXIES.get(new Way(follower, leader))));
         if (bothWays) {
             cut.add(PROXIES.get(new Way(leader, follower)));
         }
         try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
             load.awaitMore(500);
             long sinceNanos = System.nanoTime();
-            cut.forEach(RejectingProxy::stall);
+            cut.forEach(TcpProxy::stall);
             try {
                 var state = cluster.awaitState(
                         "a smaller ISR", topic, now -> now.isr().size() < 3);
@@ -113,7 +113,7 @@ class UnreliableBrokerIT {
                 assertThat(state.leader()).isEqualTo(leader);
                 assertThat(state.isr().toList()).containsExactlyInAnyOrder(leader, third);
             } finally {
-                cut.forEach(RejectingProxy::resume);
+                cut.forEach(TcpProxy::resume);
             }
             cluster.awaitIsr(topic, 3);
             load.stopAndVerify();

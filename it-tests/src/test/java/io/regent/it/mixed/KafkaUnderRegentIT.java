@@ -7,9 +7,9 @@ import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
-import io.regent.it.fixtures.RejectingProxy;
 import io.regent.it.fixtures.TransactionalLoad;
 import io.regent.local.cluster.NodeName;
+import io.regent.testing.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class KafkaUnderRegentIT {
 
     private static final Duration FULL_ISR_WITHIN = Duration.ofMinutes(1);
     private static final AtomicInteger TOPICS = new AtomicInteger();
-    private static final List<RejectingProxy> PROXIES = new ArrayList<>();
+    private static final List<TcpProxy> PROXIES = new ArrayList<>();
 
     @TempDir
     private static Path directory;
@@ -82,7 +82,7 @@ class KafkaUnderRegentIT {
 
     private static void advertiseProxyOf(int broker) throws IOException {
         NodeName node = NodeName.broker(broker);
-        RejectingProxy proxy = new RejectingProxy(cluster.local().portOf(node));
+        TcpProxy proxy = TcpProxy.onTestPort(cluster.local().portOf(node));
         PROXIES.add(proxy);
         Files.writeString(
                 cluster.local().files().properties(node),
@@ -92,7 +92,7 @@ class KafkaUnderRegentIT {
 
     @AfterAll
     static void closeProxies() throws IOException {
-        for (RejectingProxy proxy : PROXIES) {
+        for (TcpProxy proxy : PROXIES) {
             proxy.close();
         }
     }
@@ -103,14 +103,14 @@ class KafkaUnderRegentIT {
         try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic);
                 ZooKeeperView zooKeeper = cluster.zooKeeper()) {
             load.awaitMore(200);
-            for (RejectingProxy proxy : PROXIES) {
+            for (TcpProxy proxy : PROXIES) {
                 proxy.reject();
             }
             Awaitility.await("all registrations kept")
                     .during(REJECTED)
                     .atMost(REJECTED.multipliedBy(2))
                     .until(() -> zooKeeper.brokers().equals(BROKERS));
-            for (RejectingProxy proxy : PROXIES) {
+            for (TcpProxy proxy : PROXIES) {
                 proxy.accept();
             }
             load.awaitMore(500);

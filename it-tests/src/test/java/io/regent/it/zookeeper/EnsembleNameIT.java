@@ -9,9 +9,9 @@ import io.regent.admin.check.EnsembleTimes;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.HostsFile;
 import io.regent.it.fixtures.ItCluster;
-import io.regent.it.fixtures.RejectingProxy;
 import io.regent.it.fixtures.ZooKeeperEnsemble;
 import io.regent.local.process.Signal;
+import io.regent.testing.TcpProxy;
 import io.regent.testing.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +58,7 @@ class EnsembleNameIT {
             List<String> servers = Splitter.on(',').splitToList(ensemble.connectString());
             for (int server = 0; server < servers.size(); server++) {
                 int target = HostAndPort.fromString(servers.get(server)).getPort();
-                proxies.register(new RejectingProxy(addressOf(server), port, target)::close);
+                proxies.register(new TcpProxy(addressOf(server), port, target)::close);
             }
             // Only the leader is listed at first, so that all sessions are there.
             int lost = ensemble.leader();

@@ -8,8 +8,8 @@ import io.regent.admin.connect.ActiveController;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
-import io.regent.it.fixtures.RejectingProxy;
 import io.regent.it.fixtures.ZooKeeperEnsemble;
+import io.regent.testing.TcpProxy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,9 +35,9 @@ class MovedSessionIT {
     void theControllerKeepsItsTermAndReplacesADeadLeader() throws Exception {
         MixedLauncher old = new MixedLauncher().kafkasZooKeeper("kafka-2.8");
         try (ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(EnsembleTimes.RECOMMENDED, old);
-                RejectingProxy used = new RejectingProxy(ensemble.portOf(ensemble.follower()));
-                RejectingProxy late =
-                        new RejectingProxy(ensemble.portOf((ensemble.follower() + 1) % ZooKeeperEnsemble.SERVERS))) {
+                TcpProxy used = TcpProxy.onTestPort(ensemble.portOf(ensemble.follower()));
+                TcpProxy late =
+                        TcpProxy.onTestPort(ensemble.portOf((ensemble.follower() + 1) % ZooKeeperEnsemble.SERVERS))) {
             late.reject();
             String connect = "127.0.0.1:" + used.port() + ",127.0.0.1:" + late.port();
             try (ItCluster cluster = ItCluster.startOver(connect, 3, SETTINGS)) {
@@ -68,8 +68,7 @@ class MovedSessionIT {
     }
 
     /** Makes the broker try the late server, give it up and return, before that server gets the attempt. */
-    private static void moveSession(ItCluster cluster, int broker, RejectingProxy used, RejectingProxy late)
-            throws Exception {
+    private static void moveSession(ItCluster cluster, int broker, TcpProxy used, TcpProxy late) throws Exception {
         late.stall();
         late.accept();
         used.reject();

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.testing.TcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -339,8 +340,9 @@ class ReplicationTest {
     @ValueSource(ints = {100, 700})
     @Tag("thorough")
     void aFollowerOnASlowLinkAdvancesWhilePartitionsAreAssigned(int delayMs) throws Exception {
-        try (SlowLink link = new SlowLink(serverOne.node(), delayMs)) {
-            two.announce(List.of(link.node(), serverTwo.node()));
+        SlowResponses slow = new SlowResponses(delayMs);
+        try (TcpProxy link = new TcpProxy(serverOne.node().port(), slow)) {
+            two.announce(List.of(new Node(one.id, "127.0.0.1", link.port()), serverTwo.node()));
             elect(1, 1, 1, 2);
             append(one, "x".repeat(900_000));
 
@@ -353,16 +355,17 @@ class ReplicationTest {
     void aResponseThatIsArrivingIsNotAbandonedForAnAssignment() throws Exception {
         stop();
         start(60_000);
-        try (SlowLink link = new SlowLink(serverOne.node(), 100)) {
-            two.announce(List.of(link.node(), serverTwo.node()));
+        SlowResponses slow = new SlowResponses(100);
+        try (TcpProxy link = new TcpProxy(serverOne.node().port(), slow)) {
+            two.announce(List.of(new Node(one.id, "127.0.0.1", link.port()), serverTwo.node()));
             elect(1, 1, 1, 2);
             await().atMost(TIMEOUT).until(() -> serverOne.lastWaitMs == 60_000);
             append(one, "x".repeat(1_000_000));
-            await().atMost(TIMEOUT).until(() -> link.deliveredBytes.get() > 400_000);
+            await().atMost(TIMEOUT).until(() -> slow.deliveredBytes.get() > 400_000);
 
             assignUntilReplicated();
 
-            assertThat(link.deliveredBytes).hasValueLessThan(1_400_000);
+            assertThat(slow.deliveredBytes).hasValueLessThan(1_400_000);
         }
     }
 

@@ -1,10 +1,9 @@
 package io.regent.zk.client;
 
+import io.regent.testing.TcpProxy;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Set;
@@ -15,8 +14,8 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.OpCode;
 
 /**
- * A proxy between a client and ZooKeeper that can lose a reply: the request takes effect, but the connection breaks
- * before its reply arrives.
+ * Adds faults of ZooKeeper's protocol to a {@link TcpProxy}. Above all it can lose a reply: the request takes effect,
+ * but the connection breaks before its reply arrives.
  */
 public final class LossyProxy implements AutoCloseable {
 
@@ -24,24 +23,19 @@ public final class LossyProxy implements AutoCloseable {
     private static final Set<Integer> SINCE_3_6 = Set.of(OpCode.multiRead, OpCode.addWatch, OpCode.setWatches2);
     private static final int UNKNOWN_TYPE = 999;
 
-    private final ServerSocket listening;
-    private final int target;
-    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final TcpProxy proxy;
     private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
     private final AtomicInteger losses = new AtomicInteger();
     private final AtomicInteger toLose = new AtomicInteger();
     private volatile int lostType = NONE;
-    private volatile boolean refusing;
     private volatile boolean old;
 
     LossyProxy(int target) throws IOException {
-        this.target = target;
-        this.listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        daemon(this::accept);
+        proxy = new TcpProxy(target, this::forward);
     }
 
     public String connectString() {
-        return connectString(listening.getLocalPort());
+        return proxy.address();
     }
 
     public static String connectString(int port) {
@@ -87,33 +81,19 @@ public final class LossyProxy implements AutoCloseable {
 
     /** Breaks all connections, and lets no new one through until {@link #restore}. */
     public void partition() {
-        refusing = true;
-        sockets.forEach(LossyProxy::close);
+        proxy.closeNewConnections(true);
+        proxy.disconnect();
     }
 
     public void restore() {
-        refusing = false;
+        proxy.closeNewConnections(false);
     }
 
-    private void accept() {
-        try {
-            while (true) {
-                Socket client = listening.accept();
-                if (refusing) {
-                    close(client);
-                    continue;
-                }
-                Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
-                sockets.add(client);
-                clients.add(client);
-                sockets.add(server);
-                AtomicInteger lostXid = new AtomicInteger(NONE);
-                daemon(() -> requests(client, server, lostXid));
-                daemon(() -> replies(client, server, lostXid));
-            }
-        } catch (IOException e) {
-            // The proxy was closed.
-        }
+    private void forward(Socket client, Socket server) throws IOException {
+        clients.add(client);
+        AtomicInteger lostXid = new AtomicInteger(NONE);
+        Thread.startVirtualThread(() -> requests(client, server, lostXid));
+        replies(client, server, lostXid);
     }
 
     private void requests(Socket client, Socket server, AtomicInteger lostXid) {
@@ -148,23 +128,18 @@ public final class LossyProxy implements AutoCloseable {
         }
     }
 
-    private void replies(Socket client, Socket server, AtomicInteger lostXid) {
-        try {
-            DataInputStream in = new DataInputStream(server.getInputStream());
-            DataOutputStream out = new DataOutputStream(client.getOutputStream());
-            boolean handshake = true;
-            while (true) {
-                byte[] frame = readFrame(in);
-                if (!handshake && ByteBuffer.wrap(frame).getInt(0) == lostXid.get()) {
-                    losses.incrementAndGet();
-                    throw new IOException("lost");
-                }
-                handshake = false;
-                writeFrame(out, frame);
+    private void replies(Socket client, Socket server, AtomicInteger lostXid) throws IOException {
+        DataInputStream in = new DataInputStream(server.getInputStream());
+        DataOutputStream out = new DataOutputStream(client.getOutputStream());
+        boolean handshake = true;
+        while (true) {
+            byte[] frame = readFrame(in);
+            if (!handshake && ByteBuffer.wrap(frame).getInt(0) == lostXid.get()) {
+                losses.incrementAndGet();
+                return;
             }
-        } catch (IOException e) {
-            close(client);
-            close(server);
+            handshake = false;
+            writeFrame(out, frame);
         }
     }
 
@@ -187,10 +162,6 @@ public final class LossyProxy implements AutoCloseable {
         out.flush();
     }
 
-    private static void daemon(Runnable task) {
-        Thread.ofPlatform().daemon().name("lossy-proxy").start(task);
-    }
-
     private static void close(Socket socket) {
         try {
             socket.close();
@@ -201,7 +172,6 @@ public final class LossyProxy implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        listening.close();
-        sockets.forEach(LossyProxy::close);
+        proxy.close();
     }
 }

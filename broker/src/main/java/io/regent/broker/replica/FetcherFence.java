@@ -1,5 +1,6 @@
 package io.regent.broker.replica;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.FencedLeaderEpochException;
 
@@ -12,7 +13,10 @@ import org.apache.kafka.common.errors.FencedLeaderEpochException;
  * reports to the leader. The thread that assigns partitions never takes this lock, and so never waits for a disk.
  */
 public final class FetcherFence {
+    @GuardedBy("this")
     private long newestAssignment;
+
+    @GuardedBy("this")
     private int begunLeaderEpoch = -1;
 
     /** @throws FencedLeaderEpochException if a later assignment has taken a step */

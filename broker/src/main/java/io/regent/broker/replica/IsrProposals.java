@@ -28,20 +28,14 @@ import org.slf4j.event.Level;
 final class IsrProposals {
     private static final Logger LOG = LoggerFactory.getLogger(IsrProposals.class);
 
-    /**
-     * The back-off after the controller returned an error for a partition: each retry may cost the controller a write
-     * to ZooKeeper.
-     */
+    /** Delays retries after an error, because each one may cost the controller a write to ZooKeeper. */
     private static final ExponentialBackoff RETRY_BACKOFF = new ExponentialBackoff(50, 2, 1_000, 0);
 
     private final PartitionContext context;
     private final TopicPartition partition;
     private final Lock writeLock;
 
-    /**
-     * A change that the controller refused for stale epochs. Usually newer state from the controller replaces it at
-     * once.
-     */
+    /** The last proposal that the controller refused for a stale epoch, kept for {@link #repeatRefused}. */
     private volatile Optional<Sent> refusedAsOld = Optional.empty();
 
     IsrProposals(PartitionContext context, TopicPartition partition, Lock writeLock) {
@@ -90,12 +84,17 @@ final class IsrProposals {
                         context.settings().lagTimeMaxMs()));
     }
 
-    /** Proposes to remove the followers that are cut off from this broker, and have not fetched since this time. */
+    /**
+     * Proposes to remove the followers that are cut off from this broker, and have not fetched since {@code sinceMs}.
+     */
     void maybeRemoveCutOff(LeaderState leader, UnreliablePeers peers, long sinceMs) {
         maybeShrink(leader, "are cut off from this broker", () -> leader.cutOffMembers(peers, sinceMs));
     }
 
-    /** @param leaving finds the followers to remove; it is asked again under the lock */
+    /**
+     * @param leaving finds the followers to remove. It runs without the lock first, and again under the lock if it
+     *     finds any
+     */
     private void maybeShrink(LeaderState leader, String reason, Supplier<Set<Integer>> leaving) {
         if (!leader.isRetired() && !leader.isr().isInFlight() && !leaving.get().isEmpty()) {
             underWriteLock(() -> prepareShrink(leader, leaving.get(), reason)).ifPresent(this::send);
@@ -144,7 +143,7 @@ final class IsrProposals {
             if (failure == null) {
                 confirmed(sent, confirmed);
             } else {
-                refused(sent, Errors.forException(unwrapped(failure)));
+                refused(sent, Errors.forException(Errors.maybeUnwrapException(failure)));
             }
         });
     }
@@ -156,10 +155,6 @@ final class IsrProposals {
             // Otherwise the change would stay pending, and no other could be proposed.
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    private static Throwable unwrapped(Throwable failure) {
-        return Errors.maybeUnwrapException(failure);
     }
 
     private void confirmed(Sent sent, Confirmed confirmed) {
@@ -196,15 +191,15 @@ final class IsrProposals {
         if (again) {
             context.operations().retryIsrChange(RETRY_BACKOFF.backoff(sent.failures), () -> sendAgain(sent.failed()));
         } else {
-            // A follower that was not added may have held the high watermark back, and may never fetch again.
+            // The high watermark no longer waits for the refused follower. Raise it now, as no fetch may follow.
             completeIf(underWriteLock(() -> !sent.leader.isRetired() && sent.leader.maybeIncrementHighWatermark()));
         }
     }
 
     /**
-     * Sends a change again that was refused for stale epochs, if no newer state has come since. The refusal may have
-     * been wrong: the controller had been replaced without knowing it, or could not read the partition's state. A
-     * repeated proposal is harmless.
+     * Retries a proposal that was refused for a stale epoch, unless the controller has sent newer state since. Such a
+     * refusal can be wrong: it may come from a former controller, or from one that could not read the partition's
+     * state. Repeating a proposal is harmless.
      */
     void repeatRefused() {
         Optional<Sent> refused = refusedAsOld;

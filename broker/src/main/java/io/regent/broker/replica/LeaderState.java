@@ -226,6 +226,11 @@ public final class LeaderState {
             throw new NotEnoughReplicasException("The ISR " + inSync + " of " + log.topicPartition()
                     + " is smaller than min.insync.replicas, which is " + minIsr());
         }
+        // Becoming the leader made this epoch the log's latest, even if a restored ZooKeeper has lowered the epochs.
+        int latest = log.latestEpoch().orElse(leaderEpoch());
+        if (latest > leaderEpoch()) {
+            throw log.store().violation("an append in leader epoch " + leaderEpoch() + " would follow epoch " + latest);
+        }
         return log.appendAsLeader(records, start.leaderEpoch(), origin, guard);
     }
 

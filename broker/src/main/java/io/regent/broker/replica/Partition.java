@@ -208,7 +208,7 @@ public final class Partition {
             if (!newEpoch && (leader.isEmpty() || state.partitionEpoch() <= partitionEpoch())) {
                 return false;
             }
-            PartitionLog own = openLog(source);
+            PartitionLog own = openLog(source, state);
             assignment = new ReplicaAssignment(state.replicas(), state.addingReplicas(), state.removingReplicas());
             if (newEpoch) {
                 lead(own, state);
@@ -267,7 +267,7 @@ public final class Partition {
             if (!newEpoch && state.partitionEpoch() <= partitionEpoch()) {
                 return false;
             }
-            openLog(source);
+            openLog(source, state);
             leader.ifPresent(LeaderState::retire);
             leader = Optional.empty();
             assignment = new ReplicaAssignment(state.replicas(), state.addingReplicas(), state.removingReplicas());
@@ -284,11 +284,17 @@ public final class Partition {
         PartitionLog open();
     }
 
-    private PartitionLog openLog(LogSource source) {
+    /** Returns the log for a new role. Stale requests of the controller were refused before they got here. */
+    private PartitionLog openLog(LogSource source, LeaderAndIsrPartitionState role) {
         if (log.isEmpty()) {
             adopt(source.open());
         }
-        return log.orElseThrow();
+        PartitionLog own = log.orElseThrow();
+        if (role.leaderEpoch() < leaderEpoch) {
+            throw own.store()
+                    .violation("the leader epoch would fall from " + leaderEpoch + " to " + role.leaderEpoch());
+        }
+        return own;
     }
 
     private void adopt(PartitionLog opened) {

@@ -6,11 +6,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
-/** The listeners of one partition, each with the leadership in which it was added. Any thread may call it. */
+/** The listeners of one partition. Any thread may call it. */
 final class PartitionListeners {
     private final List<Registration> all = new CopyOnWriteArrayList<>();
 
-    /** @param ledSince see {@link LeaderState#ledSince}; empty when another broker led */
+    /**
+     * @param ledSince {@link LeaderState#ledSince} when the listener was added, or empty if this broker was a follower
+     */
     private record Registration(PartitionListener listener, OptionalInt ledSince) {}
 
     void add(PartitionListener listener, OptionalInt ledSince) {
@@ -22,8 +24,8 @@ final class PartitionListeners {
     }
 
     /**
-     * Notifies the listeners that were added in the present leadership: see
-     * {@link PartitionListener#onHighWatermarkUpdated}.
+     * Notifies a listener only if this broker has been the leader ever since the listener was added. Otherwise the
+     * offsets that it waits for may hold another leader's records.
      */
     void notifyHighWatermark(TopicPartition partition, long offset, OptionalInt ledSince) {
         for (Registration registration : all) {

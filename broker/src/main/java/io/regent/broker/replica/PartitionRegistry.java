@@ -71,7 +71,9 @@ public final class PartitionRegistry {
         return Optional.ofNullable(online.remove(partition));
     }
 
-    /** A directory failed: requests for the partition get KAFKA_STORAGE_ERROR until the broker restarts. */
+    /**
+     * The log or its directory failed: requests for the partition get KAFKA_STORAGE_ERROR until the broker restarts.
+     */
     public void markOffline(TopicPartition topicPartition) {
         offline.add(topicPartition);
         remove(topicPartition).ifPresent(Partition::markOffline);
@@ -107,7 +109,7 @@ public final class PartitionRegistry {
     private Supplier<RuntimeException> missing(TopicPartition topicPartition) {
         if (isOffline(topicPartition)) {
             return () -> new KafkaStorageException(
-                    "The log directory of " + topicPartition + " on broker " + context.brokerId() + " is offline");
+                    "The log of " + topicPartition + " on broker " + context.brokerId() + " is offline");
         }
         // The controller's requests may not have reached this broker yet, so the client should retry.
         return context.metadata().current().contains(topicPartition)

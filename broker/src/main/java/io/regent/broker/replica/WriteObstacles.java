@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -41,10 +42,24 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
                             of(new TopicPartition(topic.name(), announced.partition()), announced).stream())
                     .forEach(obstacle -> counts.merge(obstacle, 1, Integer::sum));
         }
-        return counts.entrySet().stream()
-                .map(found -> "broker " + context.brokerId() + " holds up writes to " + found.getValue()
-                        + (found.getValue() == 1 ? " partition: " : " partitions: ") + found.getKey().clause)
+        return Stream.concat(
+                        counts.entrySet().stream()
+                                .map(found -> "broker " + context.brokerId() + " holds up writes to " + found.getValue()
+                                        + (found.getValue() == 1 ? " partition: " : " partitions: ")
+                                        + found.getKey().clause),
+                        violations())
                 .toList();
+    }
+
+    /** These count even after another replica has taken over, because only an operator can end them. */
+    private Stream<String> violations() {
+        long count = context.logs().allLogs().stream()
+                .filter(log -> log.store().hasViolation())
+                .count();
+        return count == 0
+                ? Stream.empty()
+                : Stream.of("broker " + context.brokerId() + " has taken " + count
+                        + " of its replicas offline for a violated invariant");
     }
 
     private Optional<Obstacle> of(TopicPartition id, PartitionMetadata announced) {

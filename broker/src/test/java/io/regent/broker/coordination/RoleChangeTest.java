@@ -165,8 +165,15 @@ class RoleChangeTest {
 
         broker.follow(STOCK);
         broker.log(STOCK)
-                .appendAsFollower(MemoryRecords.withEndTransactionMarker(
-                        0, 0, 3, LATEST_PRODUCE, (short) 0, new EndTransactionMarker(ControlRecordType.ABORT, 0)));
+                .appendAsFollower(
+                        MemoryRecords.withEndTransactionMarker(
+                                0,
+                                0,
+                                3,
+                                LATEST_PRODUCE,
+                                (short) 0,
+                                new EndTransactionMarker(ControlRecordType.ABORT, 0)),
+                        Integer.MAX_VALUE);
         broker.lead(STOCK);
         SECOND.release();
 

@@ -1,5 +1,7 @@
 package io.regent.it.random;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.BrokerProxies;
@@ -110,6 +112,18 @@ final class RandomizedCluster implements Cluster, AutoCloseable {
     public void restoreLink(int broker) {
         proxies.of(broker).restoreSpeed();
         proxies.of(broker).resume();
+    }
+
+    /**
+     * Checks what a broker cannot, since only this test knows that all elections were clean. Where records are removed,
+     * a leader may lack a whole epoch, which makes a follower truncate further than needed.
+     */
+    void checkTruncations() {
+        List<String> truncations = cluster.linesWith("below its high watermark");
+        Topic.LASTING.stream()
+                .filter(Topic::keepsAllRecords)
+                .flatMap(topic -> topic.partitions().stream())
+                .forEach(partition -> assertThat(truncations).noneMatch(line -> line.contains(" " + partition + " ")));
     }
 
     Diagnostics diagnostics() {

@@ -33,6 +33,7 @@ class RandomizedIT {
                 try (Run run = new Run(setup, cluster, journal)) {
                     run.execute(LENGTH);
                 }
+                cluster.checkTruncations();
             } catch (Exception | AssertionError e) {
                 String diagnostics = cluster.diagnostics().saveTo(Path.of("target", "randomized", Long.toString(SEED)));
                 throw new AssertionError(

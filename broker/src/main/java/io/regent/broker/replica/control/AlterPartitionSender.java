@@ -1,6 +1,7 @@
 package io.regent.broker.replica.control;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.replica.AlterPartitionChannel;
 import java.util.ArrayList;
@@ -44,7 +45,11 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
     private final int brokerId;
     private final LongSupplier brokerEpoch;
     private final ControllerChannel channel;
+
+    @GuardedBy("this")
     private final Map<TopicPartition, Item> waiting = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private boolean inFlight;
     /** Consecutive requests of which a part had to be sent again. */
     private final AtomicInteger failures = new AtomicInteger();

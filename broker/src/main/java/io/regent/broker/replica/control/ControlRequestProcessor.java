@@ -1,5 +1,6 @@
 package io.regent.broker.replica.control;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
@@ -50,6 +51,8 @@ final class ControlRequestProcessor {
     private final StrayReplicas strays;
     private final ReplicaRemoval removal;
     private final LeadershipListeners listeners;
+
+    @GuardedBy("this")
     private boolean shuttingDown;
 
     ControlRequestProcessor(
@@ -125,6 +128,7 @@ final class ControlRequestProcessor {
         return errors;
     }
 
+    @GuardedBy("this")
     private Map<TopicPartition, Errors> applyAll(Round round, Map<TopicPartition, LeaderAndIsrPartitionState> states) {
         Map<TopicPartition, Errors> errors = new LinkedHashMap<>();
         if (!states.isEmpty()) {
@@ -142,6 +146,7 @@ final class ControlRequestProcessor {
                 .isPresent();
     }
 
+    @GuardedBy("this")
     private void startRoles(Round round) {
         fetchers.remove(round.newLeaders.stream().map(Partition::topicPartition).toList());
         follow(round);
@@ -266,6 +271,7 @@ final class ControlRequestProcessor {
         }
     }
 
+    @GuardedBy("this")
     private void follow(Round round) {
         Map<TopicPartition, FetchTarget> targets = new HashMap<>();
         List<TopicPartition> left = new ArrayList<>();

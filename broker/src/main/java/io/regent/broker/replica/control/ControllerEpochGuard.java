@@ -1,5 +1,6 @@
 package io.regent.broker.replica.control;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -57,22 +58,34 @@ public final class ControllerEpochGuard {
     private final IntSupplier knownEpoch;
     private final Supplier<CompletableFuture<Integer>> readEpoch;
     private final Executor executor;
+
+    @GuardedBy("this")
     private final Deque<Waiting<?>> waiting = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private int latest;
+
+    @GuardedBy("this")
     private int verified;
+
+    @GuardedBy("this")
     private boolean reading;
+
+    @GuardedBy("this")
     private long readsStarted;
 
     /**
      * How many reads had started when {@link #latest} was last admitted. Only a later read can show that this epoch is
      * forged.
      */
+    @GuardedBy("this")
     private long readsBeforeLatest;
 
     /**
      * Whether the last read lacks the latest epoch, but began too early to disprove it. No unconfirmed epoch is
      * admitted during the next read, or a stream of forged requests could keep the real controller waiting.
      */
+    @GuardedBy("this")
     private boolean doubted;
 
     /**
@@ -104,11 +117,13 @@ public final class ControllerEpochGuard {
         return request.result;
     }
 
+    @GuardedBy("this")
     private int bound() {
         return Math.max(verified, knownEpoch.getAsInt());
     }
 
     /** Runs or refuses the request. Returns false, and does neither, if the decision needs a read of ZooKeeper. */
+    @GuardedBy("this")
     private boolean tryDecide(Waiting<?> request, int maxUnconfirmed) {
         int bound = bound();
         if (request.epoch < Math.min(latest, bound)) {
@@ -128,6 +143,7 @@ public final class ControllerEpochGuard {
      * Confirmed and unconfirmed epochs have a limit each, so that forged requests leave room for the real controller's
      * request.
      */
+    @GuardedBy("this")
     private void hold(Waiting<?> request) {
         int bound = bound();
         long ofSameKind = waiting.stream()
@@ -142,6 +158,7 @@ public final class ControllerEpochGuard {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The callback handles both success and failure.
+    @GuardedBy("this")
     private void readIfNeeded() {
         if (!reading) {
             reading = true;
@@ -191,6 +208,7 @@ public final class ControllerEpochGuard {
         }
     }
 
+    @GuardedBy("this")
     private void refuseExpired() {
         waiting.removeIf(request -> {
             boolean expired =
@@ -203,6 +221,7 @@ public final class ControllerEpochGuard {
     }
 
     /** A read proves nothing about a request that came while the read was in flight. */
+    @GuardedBy("this")
     private boolean refuseIfForged(Waiting<?> request, int epochRead) {
         if (request.epoch <= bound() || request.readsBefore == readsStarted) {
             return false;

@@ -1,5 +1,6 @@
 package io.regent.broker.replica.fetcher;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.SpareSenders;
 import io.regent.broker.metadata.MetadataSnapshot;
@@ -121,8 +122,11 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     private int consecutiveFailures;
     private long assignedMs;
 
-    // Guarded by this. Bounded by what the controller sends between two fetches.
+    // Bounded by what the controller sends between two fetches.
+    @GuardedBy("this")
     private final Deque<Runnable> changes = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private boolean assignedMeanwhile;
 
     private volatile boolean closed;

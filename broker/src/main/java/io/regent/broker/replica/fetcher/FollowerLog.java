@@ -5,13 +5,14 @@ import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.replica.Partition;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.FencedLeaderEpochException;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Appends to and truncates one partition's log as a follower, in one leader epoch. Any thread may use it. Each of its
@@ -21,6 +22,7 @@ import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
  * @param assignment see {@link io.regent.broker.replica.FetcherFence}
  */
 public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch, long assignment) {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionReplication.class);
 
     /**
      * Appends records from the leader, and takes over its high watermark and log start. It stops before the first batch
@@ -31,8 +33,9 @@ public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch,
         return whileFollowing(log -> {
             LogAppendInfo info = FollowerAppend.append(log, records, leaderEpoch, this::restartAt);
             // Both updates take the log's lock, so they are skipped if nothing changes.
-            if (Math.min(leaderHighWatermark, log.logEndOffset()) != log.highWatermark()) {
-                log.maybeUpdateHighWatermark(leaderHighWatermark);
+            if (Math.max(log.logStartOffset(), Math.min(leaderHighWatermark, log.logEndOffset()))
+                    != log.highWatermark()) {
+                log.updateHighWatermark(leaderHighWatermark);
             }
             if (leaderLogStart > log.logStartOffset()) {
                 log.maybeIncrementLogStartOffset(leaderLogStart, LogStartOffsetIncrementReason.LeaderOffsetIncremented);
@@ -44,6 +47,14 @@ public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch,
     /** Truncates the log so that it ends at {@code offset}. */
     public void truncateTo(long offset) {
         whileFollowing(log -> {
+            if (offset < log.highWatermark()) {
+                // This is legal after an unclean election or a leader's power cut, and a follower learns of neither.
+                LOG.warn(
+                        "Truncating {} to {}, below its high watermark {}: committed records are discarded",
+                        topicPartition(),
+                        offset,
+                        log.highWatermark());
+            }
             logs.truncateTo(Map.of(topicPartition(), offset));
             return log;
         });
@@ -58,7 +69,7 @@ public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch,
     }
 
     private void restartAt(long offset) {
-        logs.truncateFullyAndStartAt(topicPartition(), offset, OptionalLong.empty());
+        logs.truncateFullyAndStartAt(topicPartition(), offset);
     }
 
     private TopicPartition topicPartition() {

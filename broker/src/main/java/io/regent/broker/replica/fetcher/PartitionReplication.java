@@ -209,13 +209,6 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
                 offset,
                 diverging.epoch(),
                 diverging.endOffset());
-        if (offset < log.highWatermark()) {
-            LOG.warn(
-                    "Truncating {} to {}, below its high watermark {}: committed records are discarded",
-                    partition.topicPartition(),
-                    offset,
-                    log.highWatermark());
-        }
         ownLog(partition, state).truncateTo(offset);
         return pausedIfStuck(
                 partition,

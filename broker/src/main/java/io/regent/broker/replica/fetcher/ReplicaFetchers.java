@@ -2,6 +2,7 @@ package io.regent.broker.replica.fetcher;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,14 +37,25 @@ public final class ReplicaFetchers implements AutoCloseable {
     private record Owner(Key fetcher, FetchTarget target) {}
 
     private final FetcherFactory factory;
+
+    @GuardedBy("this")
     private final Map<Key, PartitionFetcher> fetchers = new HashMap<>();
+
+    @GuardedBy("this")
     private final Map<TopicPartition, Owner> owners = new HashMap<>();
     /** How many partitions each fetcher owns. */
     private final Multiset<Key> owned = HashMultiset.create();
 
+    @GuardedBy("this")
     private final Map<TopicPartition, FetchTarget> waiting = new HashMap<>();
+
+    @GuardedBy("this")
     private int fetchersPerBroker;
+
+    @GuardedBy("this")
     private long assignments;
+
+    @GuardedBy("this")
     private boolean closed;
 
     public ReplicaFetchers(int fetchersPerBroker, FetcherFactory factory) {
@@ -60,7 +72,8 @@ public final class ReplicaFetchers implements AutoCloseable {
         Map<Key, List<TopicPartition>> moved = new HashMap<>();
         targets.forEach((partition, target) -> {
             waiting.remove(partition);
-            Optional<Key> next = target.leader().map(node -> new Key(node, indexOf(partition)));
+            int index = indexOf(partition);
+            Optional<Key> next = target.leader().map(node -> new Key(node, index));
             Owner before = disown(partition);
             if (before != null && !next.equals(Optional.of(before.fetcher))) {
                 moved.computeIfAbsent(before.fetcher, key -> new ArrayList<>()).add(partition);
@@ -78,6 +91,7 @@ public final class ReplicaFetchers implements AutoCloseable {
         closeIdle();
     }
 
+    @GuardedBy("this")
     private void assign(Key key, Map<TopicPartition, FetchTarget> batch) {
         try {
             fetchers.computeIfAbsent(key, this::start).assign(batch, ++assignments);
@@ -112,6 +126,7 @@ public final class ReplicaFetchers implements AutoCloseable {
         return factory.create(key.source, key.index);
     }
 
+    @GuardedBy("this")
     private int indexOf(TopicPartition partition) {
         int hash = 31 * partition.topic().hashCode() + partition.partition();
         return Utils.abs(hash) % fetchersPerBroker;
@@ -159,6 +174,7 @@ public final class ReplicaFetchers implements AutoCloseable {
     }
 
     /** @return the partition's former owner, or null */
+    @GuardedBy("this")
     private Owner disown(TopicPartition partition) {
         Owner owner = owners.remove(partition);
         if (owner != null) {
@@ -167,6 +183,7 @@ public final class ReplicaFetchers implements AutoCloseable {
         return owner;
     }
 
+    @GuardedBy("this")
     private void closeIdle() {
         Iterator<Map.Entry<Key, PartitionFetcher>> all = fetchers.entrySet().iterator();
         while (all.hasNext()) {

@@ -14,10 +14,12 @@ final class Truncation {
     /**
      * The offset to truncate to.
      *
-     * @param leaderEnd the largest epoch that the leader has up to the follower's last one, and where it ends there
-     * @param ownEnd the largest epoch that the follower has up to that one, and where it ends here
-     * @param logEnd where the follower's log ends
-     * @param fetchOffset what to fall back on when the leader knows of no such epoch
+     * @param leaderEnd the leader's newest epoch that is not above the follower's last epoch, with its end offset on
+     *     the leader
+     * @param ownEnd the follower's newest epoch that is not above the epoch of {@code leaderEnd}, with its end offset
+     *     on the follower
+     * @param logEnd the follower's log end offset
+     * @param fetchOffset the offset to use if the leader reported no end offset
      */
     static long offset(OffsetAndEpoch leaderEnd, Optional<OffsetAndEpoch> ownEnd, long logEnd, long fetchOffset) {
         if (leaderEnd.offset() == UNDEFINED) {
@@ -28,8 +30,8 @@ final class Truncation {
         }
         OffsetAndEpoch own = ownEnd.get();
         if (own.leaderEpoch() != leaderEnd.leaderEpoch()) {
-            // The leader has an epoch that is not here. Truncate to the end of the one below, which the next fetch
-            // compares: one step for each epoch that the leader lacks.
+            // The follower lacks the leader's epoch, so it truncates to the end of its own previous epoch. The next
+            // fetch compares that epoch, and this repeats until both logs have the epoch.
             return Math.min(own.offset(), logEnd);
         }
         return Math.min(Math.min(own.offset(), leaderEnd.offset()), logEnd);

@@ -1,5 +1,6 @@
 package io.regent.broker.replica.serving;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionRegistry;
 import java.util.ArrayList;
@@ -42,6 +43,8 @@ public final class AwaitedFollowers {
 
     private final PartitionRegistry partitions;
     private final Time time;
+
+    @GuardedBy("this")
     private final Map<Integer, Follower> followers = new HashMap<>();
 
     AwaitedFollowers(PartitionRegistry partitions, Time time) {

@@ -1,5 +1,6 @@
 package io.regent.broker.replica.serving;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,10 +14,8 @@ final class DueSlots {
 
     private static final Comparator<FetchSlot> FAIR_ORDER = Comparator.comparingLong(slot -> slot.rank);
 
-    /**
-     * Marked since the last {@link #collect}. Guarded by this object's lock. A slot is here once at most, as in
-     * {@link #due}.
-     */
+    /** Marked since the last {@link #collect}. A slot is here once at most, as in {@link #due}. */
+    @GuardedBy("this")
     private final List<FetchSlot> marked = new ArrayList<>();
 
     private final List<FetchSlot> due = new ArrayList<>();

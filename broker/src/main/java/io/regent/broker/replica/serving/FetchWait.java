@@ -1,5 +1,6 @@
 package io.regent.broker.replica.serving;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.replica.PartitionContext;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,10 +25,16 @@ public final class FetchWait extends TimerTask {
     private final Executor executor;
     private final Consumer<FetchWait> respond;
 
-    /** Null until a partition has bytes that do not end the wait. Guarded by this object's lock, as is their sum. */
+    /**
+     * The bytes available in each partition. Most waits end with the first bytes, so the map is null until it is
+     * needed.
+     */
+    @GuardedBy("this")
     private Map<FetchSlot, Integer> bytesBySlot;
 
+    @GuardedBy("this")
     private long bytes;
+
     private volatile boolean ended;
 
     FetchWait(
@@ -45,12 +52,12 @@ public final class FetchWait extends TimerTask {
         this.respond = respond;
     }
 
-    /** Called once, before another thread knows of the wait. */
+    /** Registers the wait. Call it once, before passing the wait to another thread. */
     synchronized void begin() {
         context.operations().fetch().waitBegan(this, partitions);
     }
 
-    /** Counts what one partition has by now, and ends the wait if that is enough. */
+    /** Records how many bytes a partition has available, and ends the wait once the total reaches fetch.min.bytes. */
     void count(FetchSlot slot, LogView view, FetchRequest.PartitionData wanted) {
         if (ended) {
             return;
@@ -69,14 +76,14 @@ public final class FetchWait extends TimerTask {
             if (bytesBySlot == null) {
                 bytesBySlot = new HashMap<>();
             }
-            // Threads may count one partition in another order than they measured it.
+            // Keep the larger value, because a thread with an older measurement may arrive later.
             int counted = bytesBySlot.getOrDefault(slot, 0);
             bytes += bytesBySlot.merge(slot, available, Math::max) - counted;
             return bytes >= params.minBytes;
         }
     }
 
-    /** Has the executor respond, however little data there is. Only the first call counts. */
+    /** Ends the wait and sends the response on the executor, even without data. Further calls do nothing. */
     public void end() {
         synchronized (this) {
             if (ended) {
@@ -96,7 +103,7 @@ public final class FetchWait extends TimerTask {
         return ended;
     }
 
-    /** The timeout. */
+    /** Called by the timer when the wait times out. */
     @Override
     public void run() {
         end();

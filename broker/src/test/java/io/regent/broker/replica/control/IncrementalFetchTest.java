@@ -2,6 +2,7 @@ package io.regent.broker.replica.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionReader;
@@ -218,7 +219,7 @@ class IncrementalFetchTest {
             case 4, 5 ->
                 log.maybeIncrementLogStartOffset(
                         log.highWatermark(), LogStartOffsetIncrementReason.ClientRecordDeletion);
-            case 6 -> log.roll();
+            case 6 -> LogFixture.roll(log);
             case 7, 8, 9, 10, 11, 12, 13, 14, 15, 16 -> append(partition);
             default -> broker.time.sleep(1);
         }

@@ -127,11 +127,13 @@ class LeaderEpochsTest {
         broker.lead(5, 1);
         var log = partition().log().orElseThrow();
         // Records of a format without epochs, upon which Kafka, too, drops all known epochs.
-        log.appendAsFollower(MemoryRecords.withRecords(
-                RecordBatch.MAGIC_VALUE_V1,
-                1,
-                Compression.NONE,
-                new SimpleRecord("b".getBytes(StandardCharsets.UTF_8))));
+        log.appendAsFollower(
+                MemoryRecords.withRecords(
+                        RecordBatch.MAGIC_VALUE_V1,
+                        1,
+                        Compression.NONE,
+                        new SimpleRecord("b".getBytes(StandardCharsets.UTF_8))),
+                Integer.MAX_VALUE);
         assertThat(log.latestEpoch()).isEmpty();
 
         var inSync = fetch(broker, 2, 0, Wanted.at(2).afterEpoch(5)).join();

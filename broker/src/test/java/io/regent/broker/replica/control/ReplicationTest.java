@@ -8,6 +8,7 @@ import static io.regent.broker.replica.control.TestRecords.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.testing.TcpProxy;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Node;
@@ -199,7 +199,7 @@ class ReplicationTest {
         elect(1, 1, 1);
         append(one, "a", "b", "c");
         await().atMost(TIMEOUT).until(() -> log(one).highWatermark() == 3);
-        log(one).roll();
+        LogFixture.roll(log(one));
         log(one).maybeIncrementLogStartOffset(2, LogStartOffsetIncrementReason.ClientRecordDeletion);
         two.stopReplica(-2, true);
 
@@ -217,7 +217,7 @@ class ReplicationTest {
         awaitSame(one, two);
         // First, or its fetcher might fetch the records again.
         two.stopReplica(1, false);
-        two.logs.truncateFullyAndStartAt(PARTITION, 0, OptionalLong.empty());
+        two.logs.truncateFullyAndStartAt(PARTITION, 0);
 
         elect(2, 2, 2);
         append(two, "x");

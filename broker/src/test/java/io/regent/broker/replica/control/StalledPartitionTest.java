@@ -4,6 +4,7 @@ import static io.regent.broker.replica.control.TestBroker.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PausingSegment;
 import io.regent.broker.replica.Partition;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class StalledPartitionTest {
     @ParameterizedTest
     @ValueSource(ints = {TestRecords.CONSUMER, 2})
     void theRoleChangesDuringAReadWhichThenReportsTheChange(int reader) {
-        partition.log().orElseThrow().roll();
+        LogFixture.roll(partition.log().orElseThrow());
         PausingSegment.firstOf(partition.log().orElseThrow()).beforeIndex(this::stall);
         var fetched = threads.submit(() -> TestRecords.fetch(
                         broker, reader, 0, TestRecords.Wanted.at(0).inEpoch(1))

@@ -228,8 +228,10 @@ class PartitionReplicationTest {
     void aLogWithoutEpochsIsTruncatedToItsHighWatermarkOnlyInANewLeaderEpoch() {
         replication.apply(partition, beginning, answer(batch(0, EPOCH, "a")).setHighWatermark(1));
         PartitionLog log = partition.log().orElseThrow();
-        log.appendAsFollower(MemoryRecords.withRecords(
-                RecordBatch.MAGIC_VALUE_V1, 1, Compression.NONE, new SimpleRecord("old".getBytes(UTF_8))));
+        log.appendAsFollower(
+                MemoryRecords.withRecords(
+                        RecordBatch.MAGIC_VALUE_V1, 1, Compression.NONE, new SimpleRecord("old".getBytes(UTF_8))),
+                Integer.MAX_VALUE);
         assertThat(begin(EPOCH, 2).offset()).isEqualTo(2);
 
         follower.leaderAndIsr(state(1, EPOCH + 1, 60, List.of(1)));

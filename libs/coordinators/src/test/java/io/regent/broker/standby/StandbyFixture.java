@@ -86,7 +86,7 @@ public final class StandbyFixture implements AutoCloseable {
     }
 
     boolean compact() {
-        log().roll();
+        LogFixture.roll(log());
         log().updateHighWatermark(log().logEndOffset());
         time.sleep(1);
         return logs.cleaner().cleanDue();

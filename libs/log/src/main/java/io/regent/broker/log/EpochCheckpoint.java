@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.File;
 import java.io.IOException;
 import java.util.Collection;
@@ -36,18 +37,28 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     private final Object writing = new Object();
     private final Runnable backgroundWrite = this::flushUnlessOffline;
 
-    // Guarded by the lock "writing", because the fields are replaced when the log's directory is renamed.
+    // These two fields are replaced when the log's directory is renamed.
+    @GuardedBy("writing")
     private Consumer<List<EpochEntry>> target = super::write;
+
+    @GuardedBy("writing")
     private File dir;
 
-    /** The content of the file. Guarded by the lock "writing". */
+    /** The content of the file. */
+    @GuardedBy("writing")
     private List<EpochEntry> stored;
 
-    /** False while the file is that of a killed process, which may not have flushed it. Guarded by "writing". */
+    /** False while the file is that of a killed process, which may not have flushed it. */
+    @GuardedBy("writing")
     private boolean durable;
 
+    @GuardedBy("this")
     private List<EpochEntry> pending;
+
+    @GuardedBy("this")
     private boolean scheduled;
+
+    @GuardedBy("this")
     private boolean abandoned;
 
     /** @param stored the content of the file */
@@ -139,9 +150,10 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
                 target.accept(newest);
                 stored = newest;
             } else if (!durable) {
-                environment.onDisk(logDir, () -> "flushing the leader epochs in " + dir, () -> {
-                    Utils.flushFileIfExists(newFile(dir).toPath());
-                    Utils.flushDirIfExists(dir.toPath());
+                File current = dir;
+                environment.onDisk(logDir, () -> "flushing the leader epochs in " + current, () -> {
+                    Utils.flushFileIfExists(newFile(current).toPath());
+                    Utils.flushDirIfExists(current.toPath());
                 });
             }
             durable = true;

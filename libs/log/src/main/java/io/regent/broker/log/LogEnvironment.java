@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.utils.Time;
@@ -20,6 +23,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
  *
  * @param maxTransactionTimeoutMs the longest transaction timeout of a producer
  * @param pendingWrites by log directory; see {@link #writesIn}
+ * @param violationListener is told in the background when a log has violated an invariant
  */
 public record LogEnvironment(
         Time time,
@@ -30,7 +34,8 @@ public record LogEnvironment(
         LogValidator.MetricsRecorder refusals,
         TailCache tails,
         PacedWrites pacedWrites,
-        ConcurrentMap<String, PendingWrites> pendingWrites) {
+        ConcurrentMap<String, PendingWrites> pendingWrites,
+        AtomicReference<Consumer<TopicPartition>> violationListener) {
 
     /** Creates an environment with a new {@link TailCache} and new {@link PacedWrites}. */
     public LogEnvironment(
@@ -49,7 +54,8 @@ public record LogEnvironment(
                 refusals,
                 new TailCache(),
                 new PacedWrites(scheduler),
-                new ConcurrentHashMap<>());
+                new ConcurrentHashMap<>(),
+                new AtomicReference<>(partition -> {}));
     }
 
     /** The writes that show whether the disk of a log directory has stalled. */
@@ -125,9 +131,8 @@ public record LogEnvironment(
     }
 
     /** Runs a task in the background, after {@code delayMs}; the scheduler logs what it throws. */
-    @SuppressWarnings("FutureReturnValueIgnored")
-    public // Nobody waits for the task or cancels it.
-    void later(String name, Runnable task, long delayMs) {
+    @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for the task or cancels it.
+    public void later(String name, Runnable task, long delayMs) {
         scheduler.scheduleOnce(name, task, delayMs);
     }
 }

@@ -140,6 +140,7 @@ public final class LogMaintenance {
     int retire(LogRetention retention) throws IOException {
         synchronized (lock) {
             store.requireOpen();
+            watermarks.checkOrder();
             List<LogSegment> toDelete = retention.retired(store, watermarks);
             // This counts as a pending write, since appends wait for the lock.
             return toDelete.isEmpty() ? 0 : store.writes().call(() -> remove(toDelete, retention));
@@ -178,6 +179,7 @@ public final class LogMaintenance {
         }
         synchronized (lock) {
             store.requireOpen();
+            watermarks.checkOrder();
             if (offset >= store.endOffset()) {
                 // A leader that appended nothing in its epoch may have left an epoch that begins at the end.
                 epochs.truncateFromEndAsyncFlush(store.endOffset());
@@ -186,7 +188,7 @@ public final class LogMaintenance {
             LOG.info("Truncating {} from {} to {}", store.topicPartition(), store.endOffset(), offset);
             if (store.segments().firstSegmentBaseOffset().orElse(0L) > offset) {
                 return store.writes().call(() -> {
-                    truncateFullyAndStartAt(offset, OptionalLong.empty());
+                    truncateFullyAndStartAt(offset);
                     return Truncated.FLUSHED;
                 });
             }
@@ -197,11 +199,12 @@ public final class LogMaintenance {
             watermarks.moveLogStart(Math.min(offset, watermarks.logStartOffset()));
             rebuildProducers(offset);
             watermarks.limitToEnd();
+            watermarks.checkOrder();
             return flushed ? Truncated.FLUSHED : Truncated.UNFLUSHED;
         }
     }
 
-    void truncateFullyAndStartAt(long offset, OptionalLong logStartOffset) throws IOException {
+    void truncateFullyAndStartAt(long offset) throws IOException {
         synchronized (lock) {
             LOG.info("Truncating {} fully; it now starts at offset {}", store.topicPartition(), offset);
             store.truncateFullyAndStartAt(offset);
@@ -209,7 +212,7 @@ public final class LogMaintenance {
             // Flush now, or recovery after a crash would keep the old epochs that begin below the recovery point.
             epochs.flushPending();
             watermarks.changeTransactions(() -> producers.truncateFullyAndStartAt(offset));
-            watermarks.moveLogStart(logStartOffset.orElse(offset));
+            watermarks.moveLogStart(offset);
             rebuildProducers(offset);
             watermarks.update(store.end());
         }
@@ -218,6 +221,7 @@ public final class LogMaintenance {
     public void replace(List<LogSegment> fresh, List<LogSegment> old) throws IOException {
         synchronized (lock) {
             store.requireOpen();
+            watermarks.checkOrder();
             deleteSnapshots(store.files().replace(fresh, old, store.dir(), store.config().fileDeleteDelayMs));
         }
     }

@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import org.apache.kafka.server.util.Scheduler;
@@ -13,7 +14,11 @@ public final class PacedWrites {
     static final long PAUSE_MS = 10;
 
     private final Scheduler scheduler;
+
+    @GuardedBy("this")
     private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
+
+    @GuardedBy("this")
     private boolean busy;
 
     PacedWrites(Scheduler scheduler) {

@@ -166,13 +166,6 @@ public final class PartitionLog {
     }
 
     /**
-     * As {@link #appendAsLeader(MemoryRecords, int, AppendOrigin, VerificationGuard)}, with no verified transaction.
-     */
-    public LogAppendInfo appendAsLeader(MemoryRecords records, int leaderEpoch, AppendOrigin origin) {
-        return appendAsLeader(records, leaderEpoch, origin, VerificationGuard.SENTINEL);
-    }
-
-    /**
      * Checks the records, gives them offsets and appends them. The bytes of {@code records} may be changed, unless they
      * are refused.
      *
@@ -195,11 +188,6 @@ public final class PartitionLog {
         return append(() -> appender.asLeader(checked, usual, leaderEpoch, origin, guard, nowMs));
     }
 
-    /** Like {@link #appendAsFollower(MemoryRecords, int)}, but accepts batches of any leader epoch. */
-    public LogAppendInfo appendAsFollower(MemoryRecords records) {
-        return appendAsFollower(records, Integer.MAX_VALUE);
-    }
-
     /**
      * Appends records as the leader stamped them, up to the first batch of a leader epoch above {@code newestEpoch}.
      *
@@ -220,6 +208,7 @@ public final class PartitionLog {
             if (topicIdUnwritten) {
                 store.writes().run(this::writeTopicId);
             }
+            watermarks.checkOrder();
             LogAppendInfo info = store.onDisk("appending", work);
             if (store.isFlushDue()) {
                 // Flush under the lock, which holds back the high watermark, so that consumers see these records only
@@ -293,21 +282,12 @@ public final class PartitionLog {
         return watermarks.update(new LogOffsetMetadata(offset));
     }
 
-    /** As {@link #updateHighWatermark(long)}, with the position. */
-    public long updateHighWatermark(LogOffsetMetadata metadata) {
-        return watermarks.update(metadata);
-    }
-
-    /** As {@link #updateHighWatermark(long)}. @return the new offset, if it changed */
-    public OptionalLong maybeUpdateHighWatermark(long offset) {
-        return watermarks.maybeUpdate(offset);
-    }
-
     /**
      * Raises the high watermark; never lowers it.
      *
      * @return the previous high watermark, if it was raised
-     * @throws IllegalArgumentException when it would pass the log end
+     * @throws org.apache.kafka.common.errors.KafkaStorageException when it would pass the log end, which violates an
+     *     invariant
      */
     public Optional<LogOffsetMetadata> maybeIncrementHighWatermark(LogOffsetMetadata metadata) {
         return watermarks.maybeIncrement(metadata);
@@ -394,11 +374,6 @@ public final class PartitionLog {
         });
     }
 
-    /** Closes the active segment and starts a new one at the log end. */
-    public void roll() {
-        store.onDisk("rolling a segment", () -> maintenance.roll(OptionalLong.empty()));
-    }
-
     /** Forces all records to disk and moves the recovery point to the log end. */
     public void flush() {
         maintenance.flush(logEndOffset());
@@ -411,14 +386,11 @@ public final class PartitionLog {
         return truncated;
     }
 
-    /**
-     * Empties the log, which then ends at {@code offset}. The caller may set a lower log start with
-     * {@code logStartOffset}.
-     */
-    public void truncateFullyAndStartAt(long offset, OptionalLong logStartOffset) {
+    /** Empties the log, which then ends at {@code offset}. */
+    public void truncateFullyAndStartAt(long offset) {
         store.writes().run(() -> {
             writeTopicId();
-            store.onDisk("emptying", () -> maintenance.truncateFullyAndStartAt(offset, logStartOffset));
+            store.onDisk("emptying", () -> maintenance.truncateFullyAndStartAt(offset));
         });
         trimListener.run();
     }

@@ -10,17 +10,16 @@ import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.SnapshotFile;
 
 /**
- * Takes a snapshot of producer state each time a log has grown by {@link #EVERY_BYTES}, or by more if it has many
- * producers. A follower that truncates reads all records after the newest snapshot below the offset, and producers with
- * acks=all wait for that follower. Without these snapshots the follower might read a whole segment. Called under the
- * partition log's lock.
+ * Takes extra snapshots of producer state within a segment, so that a truncation is quick. After a truncation, a
+ * follower rebuilds that state by reading the log from the last snapshot, while writes with acks=all wait for it.
+ * Called under the partition log's lock.
  */
 final class ProducerSnapshots {
     private static final int EVERY_BYTES = 16 * 1024 * 1024;
 
     /**
-     * The log growth per producer between snapshots. A snapshot blocks appends and takes 46 bytes per producer, under
-     * 0.3 % of this amount.
+     * A log with many producers takes snapshots less often, because writing one blocks appends. It must grow by this
+     * much for each producer first. At 46 bytes per producer, snapshots then add less than 0.3 % to the writes.
      */
     private static final long BYTES_PER_PRODUCER = 16 * 1024;
 

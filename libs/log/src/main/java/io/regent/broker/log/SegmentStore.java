@@ -50,6 +50,7 @@ public final class SegmentStore {
     private volatile List<LogSegment> rebuilt;
     private volatile LogOffsetMetadata end;
     private volatile boolean closed;
+    private volatile boolean violated;
     private volatile boolean renaming;
     private volatile long lastFlushMs;
     private volatile int truncations;
@@ -491,6 +492,34 @@ public final class SegmentStore {
         // no trailing zeros.
         active().log().trim();
         segments.close();
+    }
+
+    /**
+     * Reports a violated invariant. The log refuses every change from now on, so that its files stay as they are, and
+     * its replica goes offline.
+     *
+     * @return the exception for the caller to throw
+     */
+    public KafkaStorageException violation(String what) {
+        var failure = new KafkaStorageException("The log in " + dir + " has violated an invariant: " + what);
+        // A disk error may have interrupted a change, and is reported already.
+        if (isReadable()) {
+            closed = true;
+            violated = true;
+            LOG.error(
+                    "{}. It is offline until this broker restarts, and its files are kept",
+                    failure.getMessage(),
+                    failure);
+            environment.later(
+                    "report-violation",
+                    () -> environment.violationListener().get().accept(topicPartition),
+                    0);
+        }
+        return failure;
+    }
+
+    public boolean hasViolation() {
+        return violated;
     }
 
     void markClosed() {

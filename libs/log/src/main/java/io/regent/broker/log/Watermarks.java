@@ -1,9 +1,9 @@
 package io.regent.broker.log;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.common.Blocking;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.LogOffsetSnapshot;
 import org.apache.kafka.storage.internals.log.LogOffsetsListener;
@@ -99,6 +99,23 @@ final class Watermarks {
         return located;
     }
 
+    /**
+     * Checks the order of the offsets. The caller holds the log's lock and is not in the middle of a change, so the
+     * high watermark and the last stable offset can only rise meanwhile.
+     */
+    void checkOrder() {
+        long stable = lastStableOffset();
+        long watermark = highWatermark();
+        long end = store.endOffset();
+        if (logStartOffset > stable || stable > watermark || watermark > end) {
+            throw store.violation("log start " + logStartOffset + ", last stable offset " + stable + ", high watermark "
+                    + watermark + " and log end " + end + " are out of order");
+        }
+        if (store.recoveryPoint() > end) {
+            throw store.violation("recovery point " + store.recoveryPoint() + " is beyond the log end " + end);
+        }
+    }
+
     LogOffsetSnapshot snapshot() {
         LogOffsetMetadata stable = lastStableMetadata();
         LogOffsetMetadata watermark = highWatermarkMetadata();
@@ -114,6 +131,7 @@ final class Watermarks {
         synchronized (lock) {
             synchronized (marksLock) {
                 set(bounded(wanted));
+                checkOrder();
                 return highWatermark.messageOffset;
             }
         }
@@ -128,22 +146,11 @@ final class Watermarks {
     }
 
     /**
-     * As {@link #update}, for a follower: one thread appends, truncates and calls this. @return the new offset, if it
-     * changed
-     */
-    OptionalLong maybeUpdate(long offset) {
-        LogOffsetMetadata wanted = new LogOffsetMetadata(offset);
-        return bounded(wanted).messageOffset == highWatermark.messageOffset
-                ? OptionalLong.empty()
-                : OptionalLong.of(update(wanted));
-    }
-
-    /**
      * Raises the high watermark, or moves it onto a newer segment at the same offset after a roll. Takes no lock if
      * nothing changes.
      *
      * @return the previous high watermark, if it was raised
-     * @throws IllegalArgumentException when the new value is beyond the log end
+     * @throws org.apache.kafka.common.errors.KafkaStorageException when the new value is beyond the log end
      */
     Optional<LogOffsetMetadata> maybeIncrement(LogOffsetMetadata wanted) {
         if (!isBehind(highWatermark, wanted)) {
@@ -162,8 +169,8 @@ final class Watermarks {
     private Optional<LogOffsetMetadata> raise(LogOffsetMetadata wanted) {
         synchronized (marksLock) {
             if (wanted.messageOffset > store.endOffset()) {
-                throw new IllegalArgumentException("High watermark " + wanted + " of " + store.topicPartition()
-                        + " would exceed the log end offset " + store.end());
+                throw store.violation(
+                        "high watermark " + wanted.messageOffset + " would pass the log end " + store.endOffset());
             }
             LogOffsetMetadata old = highWatermark;
             if (!isBehind(old, wanted)) {
@@ -191,6 +198,7 @@ final class Watermarks {
         }
     }
 
+    @GuardedBy("marksLock")
     private void set(LogOffsetMetadata next) {
         if (next.messageOffset < highWatermark.messageOffset) {
             LOG.warn(
@@ -212,6 +220,7 @@ final class Watermarks {
      */
     void raiseLogStart(long offset) {
         synchronized (marksLock) {
+            checkOrder();
             moveLogStart(offset);
             store.raiseRecoveryPoint(offset);
             producers.onLogStartOffsetIncremented(offset);
@@ -239,6 +248,7 @@ final class Watermarks {
      * Updates the first unstable offset: the start of the oldest open or unreplicated transaction. If its file position
      * is unknown, a reader looks it up later.
      */
+    @GuardedBy("marksLock")
     private void refreshFirstUnstable() {
         producers.onHighWatermarkUpdated(highWatermark.messageOffset);
         firstUnstable = producers.firstUnstableOffset().map(unstable -> {

@@ -27,6 +27,7 @@ import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -161,7 +162,7 @@ class BadProduceTest {
                 7, (short) 0, new EndTransactionMarker(ControlRecordType.COMMIT, 0));
         assertThat(refusal(marker)).isEqualTo(Errors.INVALID_RECORD);
 
-        log.appendAsLeader(marker, EPOCH, AppendOrigin.COORDINATOR);
+        log.appendAsLeader(marker, EPOCH, AppendOrigin.COORDINATOR, VerificationGuard.SENTINEL);
         endBefore = 1;
     }
 

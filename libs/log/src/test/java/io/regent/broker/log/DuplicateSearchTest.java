@@ -12,6 +12,7 @@ import org.apache.kafka.common.errors.OutOfOrderSequenceException;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +39,8 @@ class DuplicateSearchTest {
             append(log, batch(PRODUCER, sequence));
         }
 
-        LogAppendInfo again = log.appendAsLeader(batch(PRODUCER, 1), 3, AppendOrigin.CLIENT);
+        LogAppendInfo again =
+                log.appendAsLeader(batch(PRODUCER, 1), 3, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
 
         assertThat(again.firstOffset()).isEqualTo(2);
         assertThat(again.lastOffset()).isEqualTo(2);

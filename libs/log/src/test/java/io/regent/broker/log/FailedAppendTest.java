@@ -23,6 +23,7 @@ import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,7 +84,8 @@ class FailedAppendTest {
             log.appendAsLeader(
                     MemoryRecords.withTransactionalRecords(Compression.NONE, PRODUCER, (short) 0, 0, record("k", "3")),
                     EPOCH,
-                    AppendOrigin.CLIENT);
+                    AppendOrigin.CLIENT,
+                    VerificationGuard.SENTINEL);
             FailingSegment segment = FailingSegment.takePlaceIn(log);
             append(log, "4");
             segment.failAfter(accesses, error.get());
@@ -104,7 +106,8 @@ class FailedAppendTest {
     private static Throwable endTransaction(PartitionLog log) {
         MemoryRecords marker = MemoryRecords.withEndTransactionMarker(
                 0, START_MS, EPOCH, PRODUCER, (short) 0, new EndTransactionMarker(ControlRecordType.ABORT, 0));
-        return catchThrowable(() -> log.appendAsLeader(marker, EPOCH, AppendOrigin.COORDINATOR));
+        return catchThrowable(
+                () -> log.appendAsLeader(marker, EPOCH, AppendOrigin.COORDINATOR, VerificationGuard.SENTINEL));
     }
 
     private static void noOffsetIsUsedTwice(LogFixture fixture) {

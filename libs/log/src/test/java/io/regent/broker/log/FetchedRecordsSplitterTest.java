@@ -39,7 +39,7 @@ class FetchedRecordsSplitterTest {
 
     private PartitionLog copiedUnder(LogConfig config) throws IOException {
         PartitionLog follower = new LogFixture(temp.resolve("follower")).open(config);
-        var info = follower.appendAsFollower(fetched());
+        var info = follower.appendAsFollower(fetched(), Integer.MAX_VALUE);
         assertThat(info.lastOffset()).isEqualTo(30);
         assertThat(values(follower, 0)).isEqualTo(values(leader, 0));
         return follower;

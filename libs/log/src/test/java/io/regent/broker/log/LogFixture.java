@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Properties;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -23,6 +24,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.apache.kafka.storage.internals.log.LogValidator;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /** One log directory of a test, its clock and its scheduler, and short ways to write and read records. */
 public final class LogFixture {
@@ -129,7 +131,7 @@ public final class LogFixture {
     }
 
     public static LogAppendInfo append(PartitionLog log, MemoryRecords records) {
-        return log.appendAsLeader(records, EPOCH, AppendOrigin.CLIENT);
+        return log.appendAsLeader(records, EPOCH, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
     }
 
     /** All values from an offset to the log end. */
@@ -149,5 +151,10 @@ public final class LogFixture {
             }
         }
         return values;
+    }
+
+    /** Closes the active segment and starts a new one at the log end. */
+    public static void roll(PartitionLog log) {
+        log.store().onDisk("rolling a segment", () -> log.maintenance().roll(OptionalLong.empty()));
     }
 }

@@ -29,6 +29,7 @@ import org.apache.kafka.storage.internals.log.EpochEntry;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,7 +73,7 @@ class LogRecoveryTest {
     @Test
     void allRecordsAreThereAfterAKill() {
         append(log, "1", "2");
-        log.roll();
+        LogFixture.roll(log);
         append(log, "3");
         kill();
 
@@ -99,7 +100,7 @@ class LogRecoveryTest {
         append(log, "1", "2");
         int intact = log.store().active().size();
         append(log, "damaged");
-        log.roll();
+        LogFixture.roll(log);
         append(log, "beyond");
         kill();
         try (FileChannel channel = FileChannel.open(logFile(0).toPath(), StandardOpenOption.WRITE)) {
@@ -114,7 +115,7 @@ class LogRecoveryTest {
     @Test
     void whatWasFlushedBeforeTheRecoveryPointIsNotScannedAgain() throws IOException {
         append(log, "1", "2");
-        log.roll();
+        LogFixture.roll(log);
         append(log, "3");
         kill();
         try (FileChannel channel = FileChannel.open(logFile(0).toPath(), StandardOpenOption.WRITE)) {
@@ -170,7 +171,7 @@ class LogRecoveryTest {
     @Test
     void leaderEpochsBeyondTheEndAreForgotten() throws IOException {
         append(log, "1", "2");
-        log.appendAsLeader(batch("torn"), EPOCH + 1, AppendOrigin.CLIENT);
+        log.appendAsLeader(batch("torn"), EPOCH + 1, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
         int size = log.store().active().size();
         fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
         kill();
@@ -191,7 +192,7 @@ class LogRecoveryTest {
     @Test
     void aLeaderEpochThatNeverReachedItsCheckpointIsLearnedFromTheRecords() throws IOException {
         append(log, "1");
-        log.appendAsLeader(batch("2"), EPOCH + 1, AppendOrigin.CLIENT);
+        log.appendAsLeader(batch("2"), EPOCH + 1, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
         kill();
         Files.delete(LeaderEpochCheckpointFile.newFile(fixture.dir).toPath());
 
@@ -216,7 +217,7 @@ class LogRecoveryTest {
     @Test
     void producersAndEpochsSurviveASecondKillRightAfterTheRecovery() {
         append(log, idempotent(7, 0, 0, record("a", "1")));
-        log.appendAsLeader(batch("2"), EPOCH + 1, AppendOrigin.CLIENT);
+        log.appendAsLeader(batch("2"), EPOCH + 1, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
         kill();
         assertThat(reopen(KILLED).store().recoveryPoint()).isZero();
         kill();
@@ -334,9 +335,9 @@ class LogRecoveryTest {
     @Test
     void anInterruptedSwapIsFinished() throws IOException {
         append(log, "1", "2");
-        log.roll();
+        LogFixture.roll(log);
         append(log, "3", "4");
-        log.roll();
+        LogFixture.roll(log);
         append(log, "5");
         // The state between giving the cleaned segment its .swap suffix and removing the two it replaces.
         LogSegment cleaned = SegmentFiles.createCleaned(fixture.dir, config, 0, 1024);

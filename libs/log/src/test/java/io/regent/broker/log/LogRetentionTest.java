@@ -32,9 +32,9 @@ class LogRetentionTest {
         fixture = new LogFixture(logDir);
         log = fixture.open(config());
         append(log, batch(record(START_MS, "k", "1")));
-        log.roll();
+        LogFixture.roll(log);
         append(log, batch(record(START_MS + 1000, "k", "2")));
-        log.roll();
+        LogFixture.roll(log);
         append(log, batch(record(START_MS + 2000, "k", "3")));
         log.updateHighWatermark(3);
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -56,7 +55,7 @@ class LogSliceTest {
         LogSlice slice = readFrom(0);
         ByteBuffer expected = TestSegment.bytesInFile(slice);
         LogFixture.append(log, "c");
-        log.roll();
+        LogFixture.roll(log);
         LogFixture.append(log, "d", "e");
 
         log.truncateTo(4);
@@ -84,7 +83,7 @@ class LogSliceTest {
     void noSliceOutlivesTheEmptyingOfItsLog() {
         LogSlice slice = readFrom(0);
 
-        log.truncateFullyAndStartAt(10, OptionalLong.empty());
+        log.truncateFullyAndStartAt(10);
 
         assertThatThrownBy(slice::requireUntruncated).hasMessageContaining("truncated");
     }

@@ -16,12 +16,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.InconsistentTopicIdException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.EndTransactionMarker;
@@ -37,6 +37,7 @@ import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,7 +128,25 @@ class PartitionLogTest {
         assertThat(log.maybeIncrementHighWatermark(log.logEndOffsetMetadata())).isPresent();
         assertThat(log.highWatermark()).isEqualTo(4);
         assertThatThrownBy(() -> log.maybeIncrementHighWatermark(new LogOffsetMetadata(5)))
-                .isInstanceOf(IllegalArgumentException.class);
+                .hasMessageContaining("violated an invariant: high watermark 5 would pass the log end 4");
+    }
+
+    @Test
+    void aLogWhoseOffsetsAreOutOfOrderRefusesEveryChange() throws Exception {
+        append(log, "1");
+        append(log, "2");
+        log.updateHighWatermark(2);
+        // This stands for a faulty truncation that forgets the high watermark.
+        log.store().truncateTo(1);
+        long bytes = log.sizeInBytes();
+
+        assertThatThrownBy(() -> log.truncateTo(0))
+                .hasMessageContaining("high watermark 2 and log end 1 are out of order");
+
+        assertThatThrownBy(() -> append(log, "3")).isInstanceOf(KafkaStorageException.class);
+        assertThatThrownBy(log::deleteOldSegments).isInstanceOf(KafkaStorageException.class);
+        assertThatThrownBy(log::delete).isInstanceOf(KafkaStorageException.class);
+        assertThat(log.sizeInBytes()).isPositive().isEqualTo(bytes);
     }
 
     @Test
@@ -144,8 +163,8 @@ class PartitionLogTest {
 
     @Test
     void aFollowerKeepsTheLeadersOffsetsEpochsAndGaps() {
-        log.appendAsFollower(MemoryRecords.withRecords(10L, Compression.NONE, 3, record("a", "1")));
-        log.appendAsFollower(MemoryRecords.withRecords(20L, Compression.NONE, 4, record("b", "2")));
+        log.appendAsFollower(MemoryRecords.withRecords(10L, Compression.NONE, 3, record("a", "1")), Integer.MAX_VALUE);
+        log.appendAsFollower(MemoryRecords.withRecords(20L, Compression.NONE, 4, record("b", "2")), Integer.MAX_VALUE);
 
         assertThat(log.logEndOffset()).isEqualTo(21);
         assertThat(log.latestEpoch()).hasValue(4);
@@ -155,10 +174,10 @@ class PartitionLogTest {
 
     @Test
     void aFollowerRefusesRecordsBelowItsEnd() {
-        log.appendAsFollower(MemoryRecords.withRecords(10L, Compression.NONE, 3, record("a", "1")));
+        log.appendAsFollower(MemoryRecords.withRecords(10L, Compression.NONE, 3, record("a", "1")), Integer.MAX_VALUE);
 
-        assertThatThrownBy(() ->
-                        log.appendAsFollower(MemoryRecords.withRecords(9L, Compression.NONE, 3, record("a", "1"))))
+        assertThatThrownBy(() -> log.appendAsFollower(
+                        MemoryRecords.withRecords(9L, Compression.NONE, 3, record("a", "1")), Integer.MAX_VALUE))
                 .isInstanceOfSatisfying(
                         UnexpectedAppendOffsetException.class,
                         refused -> assertThat(refused.firstOffset()).isEqualTo(9));
@@ -175,7 +194,7 @@ class PartitionLogTest {
                 .limit(30));
         torn.flip();
 
-        log.appendAsFollower(MemoryRecords.readableRecords(torn));
+        log.appendAsFollower(MemoryRecords.readableRecords(torn), Integer.MAX_VALUE);
 
         assertThat(log.logEndOffset()).isEqualTo(1);
         assertThat(values(log, 0)).containsExactly("1");
@@ -185,7 +204,7 @@ class PartitionLogTest {
     void truncationForgetsRecordsEpochsAndProducers() {
         append(log, idempotent(7, 0, 0, record("a", "1")));
         append(log, idempotent(7, 0, 1, record("a", "2")));
-        log.appendAsLeader(batch("3"), EPOCH + 1, AppendOrigin.CLIENT);
+        log.appendAsLeader(batch("3"), EPOCH + 1, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
         log.updateHighWatermark(3);
 
         assertThat(log.truncateTo(1)).isEqualTo(LogMaintenance.Truncated.UNFLUSHED);
@@ -215,7 +234,7 @@ class PartitionLogTest {
         assertThat(log.read(51, 1, FetchIsolation.LOG_END, true).records.records())
                 .allSatisfy(record -> assertThat(record.offset()).isEqualTo(51));
 
-        log.roll();
+        LogFixture.roll(log);
         append(log, batch(record(null, "v52"), record(null, "v53")));
         assertThat(log.offsetMetadata(51).segmentBaseOffset).isZero();
         assertThat(log.offsetMetadata(53)).isEqualTo(new LogOffsetMetadata(53, 52, 0));
@@ -264,9 +283,9 @@ class PartitionLogTest {
     @Test
     void truncationAcrossSegmentsDropsTheLaterOnes() {
         append(log, "1", "2");
-        log.roll();
+        LogFixture.roll(log);
         append(log, "3", "4");
-        log.roll();
+        LogFixture.roll(log);
         append(log, "5");
 
         log.truncateTo(3);
@@ -280,7 +299,7 @@ class PartitionLogTest {
     @Test
     void aFlushAfterATruncationDoesNotMoveTheRecoveryPointBeyondTheEnd() {
         append(log, "1", "2");
-        log.roll();
+        LogFixture.roll(log);
         log.truncateTo(1);
 
         fixture.scheduler.advance(0);
@@ -315,10 +334,10 @@ class PartitionLogTest {
     void anEmptiedLogStartsAtTheGivenOffset() {
         append(log, "1", "2");
 
-        log.truncateFullyAndStartAt(100, OptionalLong.of(90));
+        log.truncateFullyAndStartAt(100);
 
         assertThat(log.logEndOffset()).isEqualTo(100);
-        assertThat(log.logStartOffset()).isEqualTo(90);
+        assertThat(log.logStartOffset()).isEqualTo(100);
         assertThat(log.latestEpoch()).isEmpty();
         assertThat(append(log, "3").firstOffset()).isEqualTo(100);
     }
@@ -355,7 +374,8 @@ class PartitionLogTest {
         assertThat(log.read(0, 1000, FetchIsolation.TXN_COMMITTED, true).records.sizeInBytes())
                 .isZero();
 
-        log.appendAsLeader(marker(7, ControlRecordType.ABORT), EPOCH, AppendOrigin.COORDINATOR);
+        log.appendAsLeader(
+                marker(7, ControlRecordType.ABORT), EPOCH, AppendOrigin.COORDINATOR, VerificationGuard.SENTINEL);
         log.updateHighWatermark(log.logEndOffset());
 
         assertThat(log.lastStableOffset()).isEqualTo(3);

@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -55,7 +55,8 @@ class TailCacheTest {
                 own.refusals(),
                 cache,
                 own.pacedWrites(),
-                own.pendingWrites());
+                own.pendingWrites(),
+                new AtomicReference<>(partition -> {}));
         logs.add(LogLoader.open(
                 fixture.dir, LogFixture.config(), LogLoader.Checkpoints.NEW_LOG, shared, Optional.empty()));
         return logs.getLast();
@@ -77,7 +78,7 @@ class TailCacheTest {
                     .buffer());
             offset += records.length;
         }
-        log.appendAsFollower(MemoryRecords.readableRecords(fetched.flip()));
+        log.appendAsFollower(MemoryRecords.readableRecords(fetched.flip()), Integer.MAX_VALUE);
         // The broker uses the buffer again.
         Arrays.fill(fetched.array(), (byte) 0);
     }
@@ -121,9 +122,9 @@ class TailCacheTest {
         for (int step = 0; step < 600; step++) {
             PartitionLog log = both.get(random.nextInt(2));
             switch (random.nextInt(100)) {
-                case 0 -> log.roll();
+                case 0 -> LogFixture.roll(log);
                 case 1, 2 -> log.truncateTo(Math.max(log.logStartOffset(), log.logEndOffset() - random.nextInt(10)));
-                case 3 -> log.truncateFullyAndStartAt(log.logEndOffset() / 2, OptionalLong.empty());
+                case 3 -> log.truncateFullyAndStartAt(log.logEndOffset() / 2);
                 case 4, 5, 6 -> appendAsFollower(log, random, 2 * SegmentTail.MAX_KEPT_BYTES);
                 default -> appendAsFollower(log, random, 4_000);
             }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,7 +82,7 @@ class TopicIdFileTest {
     void startingAtALaterOffsetWritesTheId() {
         log.assignTopicId(ID);
 
-        log.truncateFullyAndStartAt(7, OptionalLong.empty());
+        log.truncateFullyAndStartAt(7);
 
         assertWritten();
     }

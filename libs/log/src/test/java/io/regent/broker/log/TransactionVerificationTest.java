@@ -99,6 +99,6 @@ class TransactionVerificationTest {
     private void end(int epoch) {
         MemoryRecords marker = MemoryRecords.withEndTransactionMarker(
                 PRODUCER, (short) epoch, new EndTransactionMarker(ControlRecordType.ABORT, 0));
-        log.appendAsLeader(marker, LogFixture.EPOCH, AppendOrigin.COORDINATOR);
+        log.appendAsLeader(marker, LogFixture.EPOCH, AppendOrigin.COORDINATOR, VerificationGuard.SENTINEL);
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +57,7 @@ class UnknownProducerTest {
     }
 
     private void appendInFirstLeadership(MemoryRecords records) {
-        log.appendAsLeader(records, FIRST_EPOCH, AppendOrigin.CLIENT);
+        log.appendAsLeader(records, FIRST_EPOCH, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
     }
 
     private static MemoryRecords batch(int sequence) {

@@ -93,7 +93,7 @@ class UnmappedIndexesTest {
             switch (random.nextInt(12)) {
                 case 0, 1 -> killAndOpen();
                 case 2 -> stopAndOpen();
-                case 3 -> log.roll();
+                case 3 -> LogFixture.roll(log);
                 case 4 -> log.updateConfig(anyConfig());
                 case 5 -> truncateTo(random.nextInt(expected.size() + 1));
                 case 6 -> assertRecords();

@@ -19,6 +19,7 @@ import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +36,8 @@ class WatermarksTest {
                 MemoryRecords.withEndTransactionMarker(
                         0, START_MS, EPOCH, 7, (short) 0, new EndTransactionMarker(ControlRecordType.COMMIT, 0)),
                 EPOCH,
-                AppendOrigin.COORDINATOR);
+                AppendOrigin.COORDINATOR,
+                VerificationGuard.SENTINEL);
         append(log, transactional(8));
         CompletableFuture<List<Long>> lastStable = new CompletableFuture<>();
         PausingSegment.firstOf(log)

@@ -1,5 +1,6 @@
 package io.regent.broker.log.batch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,8 +19,10 @@ public final class DecompressionBuffers extends BufferSupplier {
     public static final DecompressionBuffers SHARED = new DecompressionBuffers();
 
     /** The free buffers, most recently released first. */
+    @GuardedBy("this")
     private final Deque<ByteBuffer> kept = new ArrayDeque<>();
 
+    @GuardedBy("this")
     private long keptBytes;
 
     DecompressionBuffers() {}

@@ -1,5 +1,6 @@
 package io.regent.broker.log.cleaner;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,7 +18,10 @@ final class CleanerMetrics {
 
     private final KafkaMetricsGroup cleaner = new KafkaMetricsGroup("kafka.log", "LogCleaner");
     private final KafkaMetricsGroup manager = new KafkaMetricsGroup("kafka.log", "LogCleanerManager");
+
+    @GuardedBy("this")
     private final List<Runnable> removals = new ArrayList<>();
+
     private final Map<Thread, Pass> lastPasses = new ConcurrentHashMap<>();
     private final Time time;
     private volatile long lastRunMs;
@@ -73,6 +77,7 @@ final class CleanerMetrics {
         return lastPasses.values().stream().mapToDouble(value).max().orElse(0);
     }
 
+    @GuardedBy("this")
     private void gauge(KafkaMetricsGroup group, String name, Map<String, String> tags, Supplier<Number> value) {
         group.newGauge(name, () -> value.get().longValue(), tags);
         removals.add(() -> group.removeMetric(name, tags));

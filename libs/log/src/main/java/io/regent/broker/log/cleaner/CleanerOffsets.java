@@ -1,5 +1,6 @@
 package io.regent.broker.log.cleaner;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
@@ -33,8 +34,14 @@ final class CleanerOffsets {
     private final LogDirectories directories;
     private final Function<TopicPartition, Optional<PartitionLog>> current;
     private final Time time;
+
+    @GuardedBy("this")
     private final Map<String, Map<TopicPartition, Long>> byDir = new HashMap<>();
+
+    @GuardedBy("this")
     private final Set<String> changedDirs = new HashSet<>();
+
+    @GuardedBy("this")
     private long lastWriteMs;
 
     /** @param current looks up a partition's current log; the files keep entries only for current logs */
@@ -91,6 +98,7 @@ final class CleanerOffsets {
         lastWriteMs = time.hiResClockMs();
     }
 
+    @GuardedBy("this")
     private Map<TopicPartition, Long> offsetsIn(String logDir) {
         return byDir.computeIfAbsent(
                 logDir, path -> directories.find(path).map(CleanerOffsets::read).orElseGet(HashMap::new));
@@ -108,6 +116,7 @@ final class CleanerOffsets {
         }
     }
 
+    @GuardedBy("this")
     private void write(String logDir) {
         Map<TopicPartition, Long> offsets = offsetsIn(logDir);
         offsets.keySet()

@@ -1,5 +1,6 @@
 package io.regent.broker.log.cleaner;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -9,6 +10,7 @@ import org.apache.kafka.common.TopicPartition;
  * paused the cleaner. Any thread may call it. It never touches a log.
  */
 final class CleaningStates {
+    @GuardedBy("this")
     private final Map<TopicPartition, State> states = new HashMap<>();
 
     /** Thrown in a cleaning pass that another thread aborts. */
@@ -83,6 +85,7 @@ final class CleaningStates {
         forgetIfFree(topicPartition, state);
     }
 
+    @GuardedBy("this")
     private void forgetIfFree(TopicPartition topicPartition, State state) {
         if (!state.busy && state.pauses == 0) {
             states.remove(topicPartition);

@@ -1,5 +1,6 @@
 package io.regent.broker.log.cleaner;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SegmentChunks;
@@ -56,8 +57,13 @@ public final class LogCleaner {
     private final LogDirectories directories;
     private final CleanerMetrics metrics;
     private final Map<TopicPartition, CleaningCandidate> uncleanable = new ConcurrentHashMap<>();
+
+    @GuardedBy("this")
     private final List<Thread> threads = new ArrayList<>();
+
     private volatile Workers shift;
+
+    @GuardedBy("this")
     private boolean started;
 
     public LogCleaner(
@@ -239,6 +245,7 @@ public final class LogCleaner {
 
     private boolean isInUse(PartitionLog log) {
         return !environment.failures().hasOfflineLogDir(log.logDir())
+                && !log.store().hasViolation()
                 && current.apply(log.topicPartition()).filter(log::equals).isPresent();
     }
 

@@ -10,10 +10,11 @@ import org.apache.kafka.common.TopicPartition;
 @FunctionalInterface
 public interface LogDirFailureListener {
     /**
-     * A directory failed; its logs have left the manager already.
+     * A directory failed; its logs have left the manager already. The scheduler also calls this for a single log that
+     * has violated an invariant, whose directory stays online.
      *
      * @param logDir its absolute path
-     * @param lost the partitions that were in it
+     * @param lost the partitions that are offline now
      */
     void logDirFailed(String logDir, Set<TopicPartition> lost);
 

@@ -174,6 +174,9 @@ public final class LogDirectories {
             return true;
         } catch (RuntimeException | Error e) {
             LOG.error("Failed to close {}; it will be recovered at the next start", log, e);
+            if (log.store().hasViolation()) {
+                log.closeHandlers();
+            }
             return false;
         }
     }

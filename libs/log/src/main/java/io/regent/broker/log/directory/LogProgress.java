@@ -1,5 +1,6 @@
 package io.regent.broker.log.directory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +15,11 @@ public final class LogProgress {
     private final String logDir;
     private final int total;
     private final Time time;
+
+    @GuardedBy("this")
     private int done;
+
+    @GuardedBy("this")
     private long reportedMs;
 
     /** @param verb the first word of each line */

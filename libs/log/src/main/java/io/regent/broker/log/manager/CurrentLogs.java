@@ -1,5 +1,6 @@
 package io.regent.broker.log.manager;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.log.PartitionLog;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,7 +19,10 @@ import org.apache.kafka.common.TopicPartition;
 final class CurrentLogs {
     private final Map<TopicPartition, PartitionLog> logs = new ConcurrentHashMap<>();
     private final Map<String, Integer> counts = new ConcurrentHashMap<>();
+
+    @GuardedBy("this")
     private final Map<String, Set<PartitionLog>> byTopic = new HashMap<>();
+
     private final LogMetrics metrics;
 
     CurrentLogs(LogMetrics metrics) {

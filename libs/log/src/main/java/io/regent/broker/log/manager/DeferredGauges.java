@@ -1,5 +1,6 @@
 package io.regent.broker.log.manager;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,8 +32,14 @@ public final class DeferredGauges {
     private final KafkaMetricsGroup group;
     private final Map<String, String> leadingTags;
     private final Scheduler scheduler;
+
+    @GuardedBy("this")
     private final SequencedMap<TopicPartition, Map<String, Supplier<Number>>> waiting = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private final Map<TopicPartition, Set<String>> shown = new HashMap<>();
+
+    @GuardedBy("this")
     private boolean scheduled;
 
     /** @param leadingTags the tags that precede the topic and the partition in a bean's name */
@@ -68,6 +75,7 @@ public final class DeferredGauges {
         List.copyOf(shown.keySet()).forEach(this::remove);
     }
 
+    @GuardedBy("this")
     private void schedule(long delayMs) {
         if (!scheduled && !waiting.isEmpty()) {
             scheduled = true;
@@ -96,6 +104,7 @@ public final class DeferredGauges {
         }
     }
 
+    @GuardedBy("this")
     private void show(TopicPartition partition, Map<String, Supplier<Number>> gauges) {
         shown.put(partition, Set.copyOf(gauges.keySet()));
         Map<String, String> tags = tags(partition);

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -149,7 +148,7 @@ public final class FutureLog {
 
     private void restartAt(long offset) {
         LOG.info("The future replica of {} in {} restarts at offset {}", topicPartition(), log.logDir(), offset);
-        log.truncateFullyAndStartAt(offset, OptionalLong.empty());
+        log.truncateFullyAndStartAt(offset);
         checkpoint.accept(log.logDir());
     }
 

@@ -1,5 +1,6 @@
 package io.regent.broker.log.manager;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.log.LogDirNames;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.LogMaintenance;
@@ -12,7 +13,6 @@ import io.regent.common.EssentialThreads;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -41,7 +41,10 @@ final class LogHousekeeping {
     private final Object checkpointLock = new Object();
     private final Set<String> checkpointsDue = ConcurrentHashMap.newKeySet();
     private final LogCleaner cleaner;
+
+    @GuardedBy("checkpointLock")
     private boolean checkpointsClosed;
+
     private volatile Thread failureWatch;
 
     LogHousekeeping(
@@ -54,6 +57,12 @@ final class LogHousekeeping {
     }
 
     void start(LogDirFailureListener listener) {
+        // A violation in a future replica leaves the partition's current log online.
+        environment
+                .violationListener()
+                .set(partition -> manager.getLog(partition)
+                        .filter(log -> log.store().hasViolation())
+                        .ifPresent(log -> listener.logDirFailed(log.logDir(), Set.of(partition))));
         failureWatch =
                 Thread.ofPlatform().daemon().name("log-dir-failure-watch").start(() -> watchFailures(listener));
         EssentialThreads.current().watch(failureWatch);
@@ -125,9 +134,9 @@ final class LogHousekeeping {
         return truncated[0];
     }
 
-    void truncateFullyAndStartAt(PartitionLog log, long offset, OptionalLong logStartOffset) {
+    void truncateFullyAndStartAt(PartitionLog log, long offset) {
         cleaner.paused(log.topicPartition(), () -> {
-            log.truncateFullyAndStartAt(offset, logStartOffset);
+            log.truncateFullyAndStartAt(offset);
             cleaner.truncated(log, offset);
         });
     }

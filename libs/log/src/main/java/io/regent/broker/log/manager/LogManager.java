@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -353,17 +352,12 @@ public final class LogManager implements AutoCloseable {
         }
     }
 
-    /**
-     * Empties a log, which then ends at {@code offset}. The change is durable on return.
-     *
-     * @param logStartOffset the log start, if lower than {@code offset}
-     */
-    public void truncateFullyAndStartAt(TopicPartition topicPartition, long offset, OptionalLong logStartOffset) {
+    /** Empties a log, which then ends at {@code offset}. The change is durable on return. */
+    public void truncateFullyAndStartAt(TopicPartition topicPartition, long offset) {
         getLog(topicPartition).ifPresent(log -> {
             long start = log.logStartOffset();
             long end = log.logEndOffset();
-            futures.truncate(
-                    topicPartition, 0, () -> housekeeping.truncateFullyAndStartAt(log, offset, logStartOffset));
+            futures.truncate(topicPartition, 0, () -> housekeeping.truncateFullyAndStartAt(log, offset));
             // Write the checkpoint only if the log end moved back. Every new replica of a topic under retention moves
             // forward, and a checkpoint for each would take quadratic time.
             if (offset < end) {

@@ -49,6 +49,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
@@ -136,7 +137,7 @@ class LogCleanerTest {
     }
 
     private static void rollAndCommit(PartitionLog log) {
-        log.roll();
+        LogFixture.roll(log);
         log.updateHighWatermark(log.logEndOffset());
     }
 
@@ -208,7 +209,7 @@ class LogCleanerTest {
         PartitionLog log = open();
         append(log, batch(record("a", "1")));
         append(log, batch(record("a", "2")));
-        log.roll();
+        LogFixture.roll(log);
         append(log, batch(record("a", "3")));
 
         log.updateHighWatermark(0);
@@ -264,7 +265,8 @@ class LogCleanerTest {
         log.appendAsLeader(
                 MemoryRecords.withEndTransactionMarker(producerId, (short) 0, new EndTransactionMarker(type, 0)),
                 EPOCH,
-                AppendOrigin.COORDINATOR);
+                AppendOrigin.COORDINATOR,
+                VerificationGuard.SENTINEL);
     }
 
     @Test
@@ -345,7 +347,7 @@ class LogCleanerTest {
         PartitionLog log = open();
         for (int i = 0; i < 6; i++) {
             append(log, batch(record("key" + i, "value")));
-            log.roll();
+            LogFixture.roll(log);
         }
 
         clean(log);

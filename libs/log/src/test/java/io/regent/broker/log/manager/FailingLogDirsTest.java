@@ -67,7 +67,7 @@ class FailingLogDirsTest {
         ROLL {
             @Override
             void run(LogManager manager, PartitionLog log) {
-                log.roll();
+                LogFixture.roll(log);
             }
         },
         WATERMARKS {

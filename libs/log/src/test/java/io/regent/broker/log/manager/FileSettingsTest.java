@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.FollowerAppend;
+import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.TestSegment;
@@ -23,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -46,6 +46,7 @@ import org.apache.kafka.storage.internals.log.FetchDataInfo;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -188,7 +189,9 @@ class FileSettingsTest {
         long appendTime = RecordBatch.NO_TIMESTAMP;
         if (magic < 2) {
             // A leader converts these, so they get into a log only from an older broker.
-            log().appendAsFollower(MemoryRecords.withRecords(magic, end, codec, TimestampType.CREATE_TIME, records));
+            log().appendAsFollower(
+                            MemoryRecords.withRecords(magic, end, codec, TimestampType.CREATE_TIME, records),
+                            Integer.MAX_VALUE);
         } else if (aborted) {
             long producer = 100 + end;
             appendTime = append(log(), MemoryRecords.withTransactionalRecords(codec, producer, (short) 0, 0, records))
@@ -202,7 +205,8 @@ class FileSettingsTest {
                                     (short) 0,
                                     new EndTransactionMarker(ControlRecordType.ABORT, 0)),
                             EPOCH,
-                            AppendOrigin.COORDINATOR);
+                            AppendOrigin.COORDINATOR,
+                            VerificationGuard.SENTINEL);
         } else {
             appendTime = append(
                             log(), MemoryRecords.withIdempotentRecords(codec, PRODUCER, (short) 0, sequence, records))
@@ -238,7 +242,7 @@ class FileSettingsTest {
         follower.start();
         try {
             PartitionLog replica = follower.log(ORDERS);
-            follower.manager.truncateFullyAndStartAt(ORDERS, log().logStartOffset(), OptionalLong.empty());
+            follower.manager.truncateFullyAndStartAt(ORDERS, log().logStartOffset());
             List<Long> ends = fetchAll(follower);
             if (!ends.isEmpty()) {
                 follower.manager.truncateTo(Map.of(ORDERS, ends.get(random.nextInt(ends.size()))));
@@ -267,7 +271,7 @@ class FileSettingsTest {
                     replica,
                     records,
                     Integer.MAX_VALUE,
-                    offset -> follower.manager.truncateFullyAndStartAt(ORDERS, offset, OptionalLong.empty()));
+                    offset -> follower.manager.truncateFullyAndStartAt(ORDERS, offset));
             records.batches().forEach(batch -> ends.add(batch.nextOffset()));
         }
         return ends;
@@ -293,7 +297,7 @@ class FileSettingsTest {
 
     private void compact() throws IOException {
         write(1);
-        log().roll();
+        LogFixture.roll(log());
         assertThat(leader.manager.cleaner().cleanDue()).isTrue();
         Map<String, Long> newest = new HashMap<>();
         model.forEach((offset, entry) -> {

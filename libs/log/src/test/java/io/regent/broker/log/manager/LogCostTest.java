@@ -28,7 +28,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -109,7 +108,10 @@ class LogCostTest {
                 Costs.allocatedBytes(() -> IntStream.range(0, BATCHES)
                         .forEach(i -> assertThat(log.fetchOffsetByTimestamp(-3)).isPresent())));
         PartitionLog follower = logs.log(new TopicPartition("orders", 1));
-        allocated.put("follower", Costs.allocatedBytes(() -> batches.forEach(follower::appendAsFollower)));
+        allocated.put(
+                "follower",
+                Costs.allocatedBytes(
+                        () -> batches.forEach(each -> follower.appendAsFollower(each, Integer.MAX_VALUE))));
         allocated.put("producer state", Costs.allocatedBytes(() -> follower.truncateTo(BATCHES)));
         allocated.put("recovery", Costs.allocatedBytes(() -> recover(follower.dir())));
         commit(log);
@@ -145,7 +147,7 @@ class LogCostTest {
     }
 
     private static void commit(PartitionLog log) {
-        log.roll();
+        LogFixture.roll(log);
         log.updateHighWatermark(log.logEndOffset());
     }
 
@@ -179,7 +181,7 @@ class LogCostTest {
                     .buffer());
         }
         PartitionLog log = logs.log(ORDERS);
-        log.appendAsFollower(MemoryRecords.readableRecords(fetched.flip()));
+        log.appendAsFollower(MemoryRecords.readableRecords(fetched.flip()), Integer.MAX_VALUE);
         assertThat(values(log, 13_999)).containsExactly("v");
 
         // Two reads for each batch between two index entries.
@@ -316,8 +318,8 @@ class LogCostTest {
     void newReplicasThatBeginAtTheirLeadersStartWriteNoCheckpointOfAllLogs() {
         List<PartitionLog> replicas = create("orders", 100);
 
-        long written = Costs.writtenBytes(() -> replicas.forEach(
-                log -> logs.manager.truncateFullyAndStartAt(log.topicPartition(), 1_000, OptionalLong.empty())));
+        long written = Costs.writtenBytes(
+                () -> replicas.forEach(log -> logs.manager.truncateFullyAndStartAt(log.topicPartition(), 1_000)));
 
         assertThat(written).isLessThan(replicas.size() * 100L);
     }

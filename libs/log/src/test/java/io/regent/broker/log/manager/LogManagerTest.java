@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -431,7 +430,7 @@ class LogManagerTest {
 
         assertThat(log.logEndOffset()).isEqualTo(1);
         assertThat(temp.resolve("a/recovery-point-offset-checkpoint")).hasContent("0\n1\norders 0 1");
-        manager.truncateFullyAndStartAt(ORDERS, 40, OptionalLong.empty());
+        manager.truncateFullyAndStartAt(ORDERS, 40);
         assertThat(log.logStartOffset()).isEqualTo(40);
     }
 

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Properties;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -24,6 +23,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
+import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,7 +90,7 @@ class LogMovesTest {
     }
 
     @Test
-    void aMoveThatACrashCutInTwoIsFinishedAtTheNextStart() throws IOException {
+    void aMoveInterruptedByACrashFinishesAtTheNextStart() throws IOException {
         copied();
         File source = log().dir();
         stop();
@@ -106,7 +106,7 @@ class LogMovesTest {
     }
 
     @Test
-    void aCopyWhoseLogIsNotThereStaysACopy() throws IOException {
+    void aCopyIsNotPromotedIfItsOriginalIsMissing() throws IOException {
         copied();
         File source = log().dir();
         stop();
@@ -119,7 +119,7 @@ class LogMovesTest {
     }
 
     @Test
-    void aLogThatWasMovedIsOneDirectoryAfterTheNextStart() {
+    void aMovedLogHasOnlyOneDirectoryAfterARestart() {
         copied();
         assertThat(manager.moves().finish(copy(), CHUNK_BYTES)).isPresent();
         stop();
@@ -131,7 +131,7 @@ class LogMovesTest {
     }
 
     @Test
-    void aCopyThatIsNotCompleteDoesNotTakeTheLogsPlace() {
+    void anIncompleteCopyDoesNotReplaceTheLog() {
         copied();
         append(log(), LogFixture.batch("x".repeat(600_000)));
         append(log(), LogFixture.batch("y".repeat(600_000)));
@@ -141,13 +141,15 @@ class LogMovesTest {
     }
 
     @Test
-    void aCopyForgetsWhatTheLogLostToAnotherEpochWhileTheBrokerWasNotMoving() {
+    void aCopyIsTruncatedWhereItDivergesFromTheLog() {
         copied();
         PartitionLog log = log();
         // Like a fetcher in a broker that does not know of the copy.
         log.truncateTo(1);
-        log.appendAsLeader(LogFixture.batch("other"), LogFixture.EPOCH + 1, AppendOrigin.CLIENT);
-        log.appendAsLeader(LogFixture.batch("records"), LogFixture.EPOCH + 1, AppendOrigin.CLIENT);
+        log.appendAsLeader(
+                LogFixture.batch("other"), LogFixture.EPOCH + 1, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
+        log.appendAsLeader(
+                LogFixture.batch("records"), LogFixture.EPOCH + 1, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
 
         copyAll();
 
@@ -155,9 +157,9 @@ class LogMovesTest {
     }
 
     @Test
-    void aCopyBeginsAnewWhenTheLogWasEmptied() {
+    void aCopyStartsOverWhenTheLogIsEmptied() {
         copied();
-        manager.truncateFullyAndStartAt(ORDERS, 100, OptionalLong.empty());
+        manager.truncateFullyAndStartAt(ORDERS, 100);
         append(log(), "100");
 
         copyAll();
@@ -167,7 +169,7 @@ class LogMovesTest {
     }
 
     @Test
-    void aCopyOfATopicThatHadTheNameBeforeIsGivenUp() throws IOException {
+    void aCopyOfAnEarlierTopicWithTheSameNameIsDiscarded() throws IOException {
         copied();
         File source = log().dir();
         stop();

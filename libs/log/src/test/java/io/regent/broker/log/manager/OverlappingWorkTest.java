@@ -11,13 +11,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.log.FakeTime;
+import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.PausingSegment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,7 +64,7 @@ class OverlappingWorkTest {
 
     private static void appendSegment(PartitionLog log, String key, String value) {
         append(log, batch(record(key, value)));
-        log.roll();
+        LogFixture.roll(log);
         log.updateHighWatermark(log.logEndOffset());
     }
 
@@ -287,8 +287,9 @@ class OverlappingWorkTest {
     /** Offset 0 is of epoch 1. Offset 1 was of epoch 3, which is in the checkpoint. */
     private PartitionLog truncated() {
         PartitionLog log = start();
-        log.appendAsFollower(MemoryRecords.withRecords(0L, Compression.NONE, 1, record("k", "1")));
-        log.appendAsFollower(MemoryRecords.withRecords(1L, Compression.NONE, 3, record("k", "lost")));
+        log.appendAsFollower(MemoryRecords.withRecords(0L, Compression.NONE, 1, record("k", "1")), Integer.MAX_VALUE);
+        log.appendAsFollower(
+                MemoryRecords.withRecords(1L, Compression.NONE, 3, record("k", "lost")), Integer.MAX_VALUE);
         log.flush();
         logs.scheduler.advance(60_000);
         logs.manager.truncateTo(Map.of(ORDERS, 1L));
@@ -298,7 +299,9 @@ class OverlappingWorkTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aLeaderEpochThatWasTruncatedDoesNotComeBack(boolean crash) {
-        truncated().appendAsFollower(MemoryRecords.withRecords(1L, Compression.NONE, 1, record("k", "2")));
+        truncated()
+                .appendAsFollower(
+                        MemoryRecords.withRecords(1L, Compression.NONE, 1, record("k", "2")), Integer.MAX_VALUE);
 
         if (crash) {
             logs.crash();
@@ -318,7 +321,7 @@ class OverlappingWorkTest {
         log.updateHighWatermark(3);
         log.maybeIncrementLogStartOffset(2, LogStartOffsetIncrementReason.ClientRecordDeletion);
         logs.scheduler.advance(60_000);
-        logs.manager.truncateFullyAndStartAt(ORDERS, 0, OptionalLong.empty());
+        logs.manager.truncateFullyAndStartAt(ORDERS, 0);
         append(log, "x", "y", "z");
 
         logs.crash();

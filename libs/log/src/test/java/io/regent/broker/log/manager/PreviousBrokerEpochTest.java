@@ -58,7 +58,7 @@ class PreviousBrokerEpochTest {
         manager.moves().prefer(ORDERS, temp.resolve("a").toString());
         PartitionLog log = manager.getOrCreate(ORDERS, Optional.empty(), true);
         append(log, "1", "2");
-        log.roll();
+        LogFixture.roll(log);
         append(log, "3");
         stopWith(EPOCH);
     }

@@ -125,6 +125,7 @@ public final class BrokerAssembly {
     public static final class Starter implements NodeStarter {
         @Override
         public RunningNode start(BrokerConfig config, ShutdownStack parts, Consumer<String> fail) {
+            LogbackLoggers.warnOfMovedLoggers();
             return new BrokerAssembly(config, parts, fail).start();
         }
     }

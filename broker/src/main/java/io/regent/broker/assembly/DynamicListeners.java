@@ -1,5 +1,6 @@
 package io.regent.broker.assembly;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.ListenerConfig;
 import io.regent.broker.client.OutgoingSecurity;
@@ -49,6 +50,7 @@ final class DynamicListeners implements DynamicConfig.Listener {
     private BrokerConfig applied;
 
     /** Why the changed files of a listener were last refused, so that each reason is logged once. */
+    @GuardedBy("this")
     private final Map<ListenerName, String> refusals = new HashMap<>();
 
     /** @param atStart the configuration with which the server and the outgoing connections were set up */

@@ -1,5 +1,6 @@
 package io.regent.broker.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.common.MonotonicTime;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,7 +28,11 @@ public final class AsyncSender implements AutoCloseable {
     private final String name;
     private final OutgoingSecurity security;
     private final int timeoutMs;
+
+    @GuardedBy("this")
     private final Map<Integer, SenderThread> threads = new HashMap<>();
+
+    @GuardedBy("this")
     private boolean closed;
 
     /**

@@ -1,5 +1,6 @@
 package io.regent.broker.coordination;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.client.AsyncSender;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,6 +71,7 @@ final class RemoteVerifier {
 
     private final Sender sender;
     /** The backlog of each coordinator that has a request in flight. */
+    @GuardedBy("backlogs")
     private final Map<Node, Backlog> backlogs = new HashMap<>();
 
     RemoteVerifier(Sender sender) {

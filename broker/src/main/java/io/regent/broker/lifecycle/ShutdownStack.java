@@ -1,5 +1,6 @@
 package io.regent.broker.lifecycle;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.slf4j.Logger;
@@ -15,6 +16,7 @@ public final class ShutdownStack {
 
     private record Part(String name, AutoCloseable end) {}
 
+    @GuardedBy("this")
     private final Deque<Part> parts = new ArrayDeque<>();
 
     /** @param end closes the part; called once */

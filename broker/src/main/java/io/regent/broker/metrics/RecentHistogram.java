@@ -1,5 +1,6 @@
 package io.regent.broker.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.yammer.metrics.core.OpenHistogram;
 import com.yammer.metrics.stats.Snapshot;
 import java.util.Arrays;
@@ -22,16 +23,26 @@ final class RecentHistogram extends OpenHistogram {
      * How many values the sample stands for, each counted less as it ages. A new value takes each place with a chance
      * of one in this.
      */
+    @GuardedBy("this")
     private long weight;
 
+    @GuardedBy("this")
     private long count;
+
+    @GuardedBy("this")
     private long sum;
+
+    @GuardedBy("this")
     private long min;
+
+    @GuardedBy("this")
     private long max;
 
     /** Of Welford's method. */
+    @GuardedBy("this")
     private double mean;
 
+    @GuardedBy("this")
     private double squaredDeviations;
 
     @Override

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,10 +23,19 @@ final class ConnectionQuotas {
         REFUSED
     }
 
+    @GuardedBy("this")
     private final Map<ListenerName, Runnable> waiting = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private final Map<ListenerName, Integer> perListener = new HashMap<>();
+
+    @GuardedBy("this")
     private final Map<InetAddress, Integer> perIp = new HashMap<>();
+
+    @GuardedBy("this")
     private int total;
+
+    @GuardedBy("this")
     private NetworkSettings settings;
 
     ConnectionQuotas(NetworkSettings settings) {
@@ -66,6 +76,7 @@ final class ConnectionQuotas {
         wakeUpListeners();
     }
 
+    @GuardedBy("this")
     private void wakeUpListeners() {
         waiting.values().forEach(Runnable::run);
         waiting.clear();

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +40,10 @@ final class HandlerThreads {
 
     private final AtomicBoolean isWatched = new AtomicBoolean();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private int configured = 1;
+
+    @GuardedBy("this")
     private int added;
 
     /** A task that reads or writes logs. */

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -32,11 +33,15 @@ final class ListenerThreads {
     private final ThreadFactory threads;
     private final ThreadFactory standIns;
     private final EventLoop acceptor;
+
+    @GuardedBy("this")
     private final List<ServingLoop> loops = new ArrayList<>();
+
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     /** A listener may be removed while the broker runs. */
     private volatile boolean ending;
 
+    @GuardedBy("this")
     private int turn;
 
     ListenerThreads(ListenerSettings listener, SocketTransport transport, IdleMetrics idle) {
@@ -105,6 +110,7 @@ final class ListenerThreads {
         return loop.shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
+    @GuardedBy("this")
     private Stream<EventLoop> all() {
         return Stream.concat(Stream.of(acceptor), loops.stream());
     }

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.SocketChannelConfig;
@@ -69,7 +70,11 @@ public final class RequestServer implements AutoCloseable {
     private volatile CredentialProvider credentials = newCredentials();
     private volatile TrafficLimits limits = TrafficLimits.NONE;
     private volatile Optional<Authorizer> authorizer = Optional.empty();
+
+    @GuardedBy("this")
     private Optional<Metrics> sensors = Optional.empty();
+
+    @GuardedBy("this")
     private boolean closed;
 
     public RequestServer(NetworkSettings settings) {
@@ -130,6 +135,7 @@ public final class RequestServer implements AutoCloseable {
         bind();
     }
 
+    @GuardedBy("this")
     private void bind(ListenerSettings listener) {
         ListenerSecurity security = newSecurity(listener);
         BoundListener added = new BoundListener(
@@ -186,6 +192,7 @@ public final class RequestServer implements AutoCloseable {
         bound.keySet().forEach(this::measure);
     }
 
+    @GuardedBy("this")
     private void measure(ListenerName listener) {
         sensors.ifPresent(registry -> {
             connections.measure(listener, registry);
@@ -276,7 +283,7 @@ public final class RequestServer implements AutoCloseable {
         }
     }
 
-    private void add(ListenerSettings listener) {
+    private synchronized void add(ListenerSettings listener) {
         ListenerName name = listener.name();
         try {
             bind(listener);
@@ -293,7 +300,7 @@ public final class RequestServer implements AutoCloseable {
         LOG.info("Opened listener {} on port {}", name.value(), boundPort(name));
     }
 
-    private void remove(ListenerName name) {
+    private synchronized void remove(ListenerName name) {
         bound.remove(name).close();
         sensors.ifPresent(registry -> connections.stopMeasuring(name, registry));
         LOG.info("Closed listener {} and its connections", name.value());

@@ -1,6 +1,7 @@
 package io.regent.broker.plugin;
 
 import com.google.common.collect.Sets;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.PluginClasses;
 import java.util.HashMap;
@@ -49,6 +50,8 @@ public final class MetricReporters implements Reconfigurable {
     private final int brokerId;
     private final String clusterId;
     private final Map<String, MetricsReporter> running = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private Map<String, ?> current = Map.of();
 
     private MetricReporters(Metrics sensors, int brokerId, String clusterId) {
@@ -117,6 +120,7 @@ public final class MetricReporters implements Reconfigurable {
     }
 
     /** @param forNew what new reporters are configured with: as in Kafka, texts at the start and parsed values later */
+    @GuardedBy("this")
     private void follow(Map<String, ?> values, Map<String, ?> forNew) {
         Set<String> wanted = wanted(values);
         for (String name : List.copyOf(Sets.difference(running.keySet(), wanted))) {

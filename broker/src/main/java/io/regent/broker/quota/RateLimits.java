@@ -1,5 +1,6 @@
 package io.regent.broker.quota;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.network.TrafficLimits.Verdict;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,7 +36,7 @@ final class RateLimits {
     /** The sensors by the names of their metrics. Expired sensors are removed each time the map doubles in size. */
     private final Map<MetricName, Measured> measured = new ConcurrentHashMap<>();
 
-    /** Guarded by this. */
+    @GuardedBy("this")
     private int sweepAtSize;
 
     /** @param samples over how many windows rates are measured */

@@ -1,5 +1,6 @@
 package io.regent.common;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -37,8 +38,13 @@ public final class EssentialThreads extends ThreadGroup {
     private record Watched(Object subject, Optional<String> failure, BooleanSupplier ended, BooleanSupplier needed) {}
 
     private final Optional<String> outOfMemory = Optional.of("it has run out of memory");
+
+    @GuardedBy("this")
     private final List<Watched> watched = new ArrayList<>();
+
+    @GuardedBy("this")
     private Optional<String> failure = Optional.empty();
+
     private volatile boolean stopped;
 
     public EssentialThreads(String name) {

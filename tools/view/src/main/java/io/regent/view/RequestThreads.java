@@ -1,5 +1,6 @@
 package io.regent.view;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.sun.net.httpserver.Filter;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
@@ -35,7 +36,8 @@ final class RequestThreads extends Filter implements Executor, AutoCloseable {
             new SynchronousQueue<>(),
             Thread.ofPlatform().daemon().name("admin-", 0).factory());
 
-    /** The threads whose requests are incomplete, oldest first. Guarded by this. */
+    /** The threads whose requests are incomplete, oldest first. */
+    @GuardedBy("this")
     private final SequencedSet<Thread> reading = new LinkedHashSet<>();
 
     @Override

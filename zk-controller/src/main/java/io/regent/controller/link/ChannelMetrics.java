@@ -1,5 +1,6 @@
 package io.regent.controller.link;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.yammer.metrics.core.Timer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +25,15 @@ final class ChannelMetrics {
     private final KafkaMetricsGroup group;
     private final Map<String, String> tags;
     /** The measurements made before {@link #open}. */
+    @GuardedBy("this")
     private final List<Long> early = new ArrayList<>();
 
+    @GuardedBy("this")
     private Timer timer;
+
+    @GuardedBy("this")
     private boolean closed;
+
     private long sinceNs = NOTHING_WAITS;
 
     ChannelMetrics(KafkaMetricsGroup group, int brokerId) {

@@ -1,5 +1,6 @@
 package io.regent.controller.link;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.controller.core.decision.Announcements;
 import io.regent.metadata.ClusterImage;
 import java.util.HashMap;
@@ -20,13 +21,19 @@ final class DeletedTopics {
     static final int MAX_PARTITIONS = 200_000;
 
     /** Each image has only the deleted topic. */
+    @GuardedBy("this")
     private final TreeMap<Long, ClusterImage> deletions = new TreeMap<>();
 
+    @GuardedBy("this")
     private final Map<Integer, Long> confirmed = new HashMap<>();
     /** The recorded deletions that have not ended. */
+    @GuardedBy("this")
     private final Set<String> underWay = new HashSet<>();
 
+    @GuardedBy("this")
     private long count;
+
+    @GuardedBy("this")
     private int partitions;
 
     /** Records the deletions that this announcement is the first to name; returns how many the term has had. */
@@ -44,6 +51,7 @@ final class DeletedTopics {
         return count;
     }
 
+    @GuardedBy("this")
     private void add(ClusterImage deletion) {
         deletions.put(count++, deletion);
         partitions += deletion.partitionCount();

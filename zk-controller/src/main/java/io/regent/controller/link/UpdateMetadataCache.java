@@ -1,5 +1,6 @@
 package io.regent.controller.link;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.controller.link.transport.Body;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -20,6 +21,8 @@ final class UpdateMetadataCache {
     private static final int KEPT = 4;
 
     private final ControlRequestBuilder requests;
+
+    @GuardedBy("this")
     private final Deque<Written> written = new ArrayDeque<>();
 
     private record Written(Outbox.Batch.UpdateMetadata batch, short version, ByteBuffer tail) {}

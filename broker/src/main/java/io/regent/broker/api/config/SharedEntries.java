@@ -1,5 +1,6 @@
 package io.regent.broker.api.config;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,8 @@ public final class SharedEntries<T> {
     static final int MAX_KINDS = 256;
 
     private final Function<Map<String, String>, List<T>> describe;
+
+    @GuardedBy("this")
     private final Map<Map<String, String>, List<T>> known = new HashMap<>();
 
     public SharedEntries(Function<Map<String, String>, List<T>> describe) {

@@ -1,5 +1,6 @@
 package io.regent.broker.api.records;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -15,8 +16,10 @@ final class PieceCache {
     private final long limitBytes;
 
     /** Least recently read first. */
+    @GuardedBy("this")
     private final SequencedMap<Object, ByteBuffer> pieces = new LinkedHashMap<>(16, 0.75f, true);
 
+    @GuardedBy("this")
     private long heldBytes;
 
     PieceCache(long limitBytes) {

@@ -1,5 +1,6 @@
 package io.regent.broker.api.records;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.metrics.LimitNotice;
 import io.regent.broker.network.Request;
 import io.regent.broker.replica.serving.FetchWait;
@@ -38,8 +39,10 @@ final class WaitingFetches {
     private final int maxPauseMs;
 
     /** Oldest first. */
+    @GuardedBy("this")
     private final SequencedMap<FetchWait, Wait> waits = new LinkedHashMap<>();
 
+    @GuardedBy("this")
     private long heldBytes;
 
     /** @param maxPauseMs how long a displaced client is throttled, unless it has asked for a shorter wait */

@@ -1,5 +1,6 @@
 package io.regent.broker.cluster.feature;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.group.FeatureGate;
 import io.regent.common.Printable;
@@ -52,9 +53,13 @@ public final class ClusterFeatureGate implements FeatureGate {
     private final boolean enablesOnUse;
 
     /** The latest attempt for each feature. Clients share an attempt that is in progress. */
+    @GuardedBy("this")
     private final Map<Feature, CompletableFuture<Void>> attempts = new EnumMap<>(Feature.class);
 
+    @GuardedBy("this")
     private final Set<String> logged = new HashSet<>();
+
+    @GuardedBy("this")
     private long loggedSinceNs = System.nanoTime();
 
     /** @param enablesOnUse regent.features.auto.enable */

@@ -1,5 +1,6 @@
 package io.regent.broker.cluster.feed;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.TopicMetadata;
@@ -28,8 +29,10 @@ final class TopicSettingsMirror implements EntityConfigCache.Listener, MetadataC
     /** The snapshot whose topics have been requested. Only the executor uses it. */
     private Optional<MetadataSnapshot> compared = Optional.empty();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private PMap<String, Map<String, String>> overrides = HashTreePMap.empty();
+
+    @GuardedBy("this")
     private TopicSettingsSnapshot current =
             new TopicSettingsSnapshot(overrides, ServerLogConfigs.MIN_IN_SYNC_REPLICAS_DEFAULT);
 
@@ -94,6 +97,7 @@ final class TopicSettingsMirror implements EntityConfigCache.Listener, MetadataC
         }
     }
 
+    @GuardedBy("this")
     private void publish(PMap<String, Map<String, String>> next) {
         if (next != overrides) {
             overrides = next;

@@ -1,5 +1,6 @@
 package io.regent.broker.cluster.insight;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.cluster.ClusterConnection;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.ForeignRate;
@@ -34,9 +35,16 @@ public final class OperationsMirror {
     private static final Logger LOG = LoggerFactory.getLogger(OperationsMirror.class);
 
     private final OperationZnodes znodes;
+
+    @GuardedBy("this")
     private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
+
+    @GuardedBy("this")
     private long readingSinceNs = System.nanoTime() - MIN_INTERVAL_NS;
+
+    @GuardedBy("this")
     private long readingSinceMs;
+
     private volatile Optional<OperationsState> last = Optional.empty();
 
     public OperationsMirror(ClusterConnection cluster) {
@@ -74,6 +82,7 @@ public final class OperationsMirror {
         return reading.isDone() || readingForMs() < STALLED_MS ? OptionalLong.empty() : OptionalLong.of(readingSinceMs);
     }
 
+    @GuardedBy("this")
     private long readingForMs() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readingSinceNs);
     }

@@ -1,5 +1,6 @@
 package io.regent.broker.network.login;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.regent.common.ExceptionText;
 import io.regent.common.Printable;
@@ -26,8 +27,14 @@ final class FailureLog {
     private static final Pattern QUOTED_MESSAGE = Pattern.compile("(?<=message format).*", Pattern.DOTALL);
 
     private final ListenerName listener;
+
+    @GuardedBy("this")
     private long windowStartNs;
+
+    @GuardedBy("this")
     private int lines;
+
+    @GuardedBy("this")
     private long omitted;
 
     FailureLog(ListenerName listener) {

@@ -1,5 +1,6 @@
 package io.regent.broker.network.login;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.security.sasl.SaslClients;
 import java.net.InetAddress;
 import java.util.LinkedHashSet;
@@ -21,6 +22,7 @@ final class LikelyBrokers {
      */
     record Claim(InetAddress address, String name, String clientId) {}
 
+    @GuardedBy("this")
     private final SequencedSet<Claim> confirmed = new LinkedHashSet<>();
 
     /** Remembers the claim of a login that has proved to be a broker's. */

@@ -1,5 +1,6 @@
 package io.regent.broker.network.login;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +27,11 @@ final class LoginMetrics implements AutoCloseable {
     }
 
     private final ListenerName listener;
+
+    @GuardedBy("this")
     private final Map<Event, Sensor> sensors = new EnumMap<>(Event.class);
+
+    @GuardedBy("this")
     private Metrics registry;
 
     LoginMetrics(ListenerName listener) {

@@ -1,5 +1,6 @@
 package io.regent.broker.network.login;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,11 +34,19 @@ final class PendingLogins {
     }
 
     private final long limitBytes;
+
+    @GuardedBy("this")
     private final Map<Holder, Entry> entries = new HashMap<>();
+
+    @GuardedBy("this")
     private final NavigableSet<Entry> evictionOrder =
             new TreeSet<>(Comparator.comparingLong((Entry entry) -> -(entry.receivedBytes() / SIZE_CLASS_BYTES))
                     .thenComparingLong(Entry::arrival));
+
+    @GuardedBy("this")
     private long arrivals;
+
+    @GuardedBy("this")
     private long heldBytes;
 
     PendingLogins(long limitBytes) {

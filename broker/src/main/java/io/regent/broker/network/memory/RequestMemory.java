@@ -1,5 +1,6 @@
 package io.regent.broker.network.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,11 +28,13 @@ public final class RequestMemory {
     private final long limitBytes;
     private final AtomicLong held = new AtomicLong();
     /** The waiting connections in order of arrival. Each connection has at most one entry. */
+    @GuardedBy("this")
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
     /** Whether any connection may be waiting. While this is false, {@link #release} skips the lock. */
     private volatile boolean contended;
     /** The sizes of the requests that have their turn. Only as many waiters are woken as fit into the free memory. */
+    @GuardedBy("this")
     private long promisedBytes;
 
     public RequestMemory(long limitBytes) {

@@ -1,5 +1,6 @@
 package io.regent.broker.network.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -40,6 +41,7 @@ public final class SlowTransfers {
      * The one transfer that is larger than the limit and not counted, such as the configs of all topics; null if there
      * is none.
      */
+    @GuardedBy("this")
     private Holder oversized;
 
     private volatile long totalBytes;

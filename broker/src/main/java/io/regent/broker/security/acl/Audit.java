@@ -2,6 +2,7 @@ package io.regent.broker.security.acl;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.yammer.metrics.core.Meter;
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.common.Printable;
@@ -44,6 +45,7 @@ final class Audit implements AutoCloseable {
     /** A principal for each line of this window. */
     private final Multiset<KafkaPrincipal> lines = HashMultiset.create();
 
+    @GuardedBy("this")
     private long suppressed;
 
     void record(AuthorizableRequestContext context, Action action, AuthorizationResult result) {

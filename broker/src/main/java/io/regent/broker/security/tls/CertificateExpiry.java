@@ -1,5 +1,6 @@
 package io.regent.broker.security.tls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,11 +37,18 @@ public final class CertificateExpiry {
 
     private final Metrics metrics;
     private final InstantSource clock;
+
+    @GuardedBy("this")
     private final List<MetricName> shown = new ArrayList<>();
+
+    @GuardedBy("this")
     private Map<ListenerStores, TlsContext> inUse = Map.of();
+
+    @GuardedBy("this")
     private List<X509Certificate> ofZooKeeperClient = List.of();
 
     /** When the next of the certificates in use expires. */
+    @GuardedBy("this")
     private Instant nextExpiry = Instant.MAX;
 
     public CertificateExpiry(Metrics metrics, InstantSource clock) {
@@ -83,6 +91,7 @@ public final class CertificateExpiry {
         show();
     }
 
+    @GuardedBy("this")
     private void show() {
         Map<MetricName, Instant> ends = new HashMap<>();
         ofZooKeeperClient.forEach(each -> ends.put(

@@ -1,5 +1,6 @@
 package io.regent.broker.security.tls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -47,6 +48,8 @@ public final class TlsContext implements AutoCloseable {
 
     private Map<String, Object> values;
     private SslFactory factory;
+
+    @GuardedBy("this")
     private Engines inUse;
 
     private TlsContext(Supplier<SslFactory> factories, Substitute substitute, Map<String, ?> values) {

@@ -1,6 +1,7 @@
 package io.regent.common.net;
 
 import com.google.common.cache.CacheBuilder;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
@@ -22,6 +23,8 @@ final class FailedAttempts {
             .maximumSize(HostResolver.MAX_NAMES)
             .<InetSocketAddress, History>build()
             .asMap();
+
+    @GuardedBy("this")
     private long failures;
 
     /**

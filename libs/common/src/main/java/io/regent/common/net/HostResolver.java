@@ -2,6 +2,7 @@ package io.regent.common.net;
 
 import com.google.common.cache.CacheBuilder;
 import com.google.common.net.InetAddresses;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.common.ExceptionText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -66,6 +67,8 @@ public final class HostResolver {
             .maximumSize(MAX_NAMES)
             .<String, Name>build()
             .asMap();
+
+    @GuardedBy("this")
     private int running;
 
     public HostResolver(LookUp lookUp) {
@@ -127,6 +130,7 @@ public final class HostResolver {
         return new State(name.addresses, name.outcome);
     }
 
+    @GuardedBy("this")
     private void start(String host, Name name, CompletableFuture<List<InetAddress>> outcome)
             throws UnknownHostException {
         if (running >= MAX_NAMES) {
@@ -186,6 +190,7 @@ public final class HostResolver {
         return name.addresses;
     }
 
+    @GuardedBy("this")
     private void ended(Name name) {
         running--;
         name.isRunning = false;

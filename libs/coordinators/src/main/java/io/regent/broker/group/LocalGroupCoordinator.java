@@ -1,5 +1,6 @@
 package io.regent.broker.group;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.group.metrics.GroupMetrics;
 import io.regent.broker.group.metrics.RuntimeMetrics;
@@ -84,7 +85,11 @@ public final class LocalGroupCoordinator implements AutoCloseable {
     private final Map<Integer, LedPartition> led = new ConcurrentHashMap<>();
     private volatile int partitionCount;
     private volatile boolean active;
+
+    @GuardedBy("this")
     private boolean closed;
+
+    @GuardedBy("this")
     private boolean warmedUp;
 
     /** A partition that this broker leads; {@code failures} counts failed loads in a row. */
@@ -274,6 +279,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         waits.resigned(partition.partition());
     }
 
+    @GuardedBy("this")
     private void warmUpOnce() {
         if (!warmedUp) {
             warmedUp = true;

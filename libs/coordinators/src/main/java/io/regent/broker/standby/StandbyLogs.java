@@ -1,6 +1,7 @@
 package io.regent.broker.standby;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.log.PartitionLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,6 +45,8 @@ public final class StandbyLogs implements AutoCloseable {
     private final AtomicLong usedBytes = new AtomicLong();
     private final ScheduledExecutorService reader = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("coordinator-standby").factory());
+
+    @GuardedBy("this")
     private boolean started;
 
     /**

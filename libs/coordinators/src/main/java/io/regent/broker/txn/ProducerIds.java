@@ -1,5 +1,6 @@
 package io.regent.broker.txn;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
@@ -32,9 +33,17 @@ public final class ProducerIds {
     private static final int PREFETCH_AT_PERCENT = 10;
 
     private final Supplier<CompletableFuture<Block>> reserve;
+
+    @GuardedBy("this")
     private Block current;
+
+    @GuardedBy("this")
     private long next;
+
+    @GuardedBy("this")
     private Block following;
+
+    @GuardedBy("this")
     private CompletableFuture<Void> reserving = CompletableFuture.completedFuture(null);
 
     /** @param reserve reserves another block; called again after a failure */
@@ -62,6 +71,7 @@ public final class ProducerIds {
         return take();
     }
 
+    @GuardedBy("this")
     private boolean hasId() {
         if ((current == null || next > current.last()) && following != null) {
             current = following;
@@ -71,6 +81,7 @@ public final class ProducerIds {
         return current != null && next <= current.last();
     }
 
+    @GuardedBy("this")
     private long take() {
         long id = next++;
         long left = current.last() - id;
@@ -80,6 +91,7 @@ public final class ProducerIds {
         return id;
     }
 
+    @GuardedBy("this")
     private CompletableFuture<Void> reserveNext() {
         if (reserving.isDone()) {
             reserving = reserve.get().handle((block, failure) -> {

@@ -1,6 +1,7 @@
 package io.regent.zk.client;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.common.net.HostResolver;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -69,17 +70,31 @@ final class ServerRotation implements HostProvider {
     private final HostResolver resolver;
     private final Optional<InetSocketAddress> avoided;
     private final int sessionTimeoutMs;
+
+    @GuardedBy("this")
     private Optional<ClientInternals> internals = Optional.empty();
+
+    @GuardedBy("this")
     private BooleanSupplier loginRejected = () -> false;
+
     private Set<InetSocketAddress> silent = Set.of();
+
+    @GuardedBy("this")
     private Optional<Connection> current = Optional.empty();
+
+    @GuardedBy("this")
     private Optional<InetSocketAddress> connected = Optional.empty();
     /** The server older than 3.6 to which the next attempt returns. */
+    @GuardedBy("this")
     private Optional<InetSocketAddress> old = Optional.empty();
 
+    @GuardedBy("this")
     private boolean isBackAtOld;
+
     private long attempts;
     private int failures;
+
+    @GuardedBy("this")
     private long attemptedMs;
 
     /** @param avoided a server that is tried last */

@@ -1,5 +1,6 @@
 package io.regent.view.cluster;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
@@ -56,10 +57,16 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
     /** The last snapshot as it was announced. Used by the comparing thread only. */
     private MetadataSnapshot announced;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Deque<Change> changes = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private final Deque<Moment> moments = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private final Map<Integer, BrokerMetadata> brokers = new HashMap<>();
+
+    @GuardedBy("this")
     private Overview newest;
 
     /** @param clockMs milliseconds since 1970 */

@@ -1,5 +1,6 @@
 package io.regent.view.cluster;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,8 +34,10 @@ final class Latest<T> {
     private final LongSupplier clockMs;
     private volatile Optional<Reading<T>> latest = Optional.empty();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private CompletableFuture<Void> refresh = CompletableFuture.completedFuture(null);
+
+    @GuardedBy("this")
     private long requestedMs;
 
     Latest(Supplier<CompletableFuture<T>> source) {

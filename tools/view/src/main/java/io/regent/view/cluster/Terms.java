@@ -1,5 +1,6 @@
 package io.regent.view.cluster;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.cluster.insight.BrokerInsight.ControllerInsight;
 import io.regent.controller.loop.status.PastTerm;
 import java.util.ArrayList;
@@ -29,6 +30,8 @@ final class Terms {
     private final int nodeId;
     private final ControllerInsight controller;
     private final AtomicBoolean reading = new AtomicBoolean();
+
+    @GuardedBy("this")
     private final TreeMap<Integer, Term> others = new TreeMap<>();
 
     Terms(int nodeId, ControllerInsight controller) {

@@ -1,5 +1,6 @@
 package io.regent.controller.link.transport;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.controller.link.transport.Obstacle.Cause;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,12 +17,14 @@ import org.slf4j.LoggerFactory;
 public final class Obstacles {
     private static final Logger LOG = LoggerFactory.getLogger(Obstacles.class);
 
+    @GuardedBy("this")
     private final Map<Integer, Obstacle> ofConnections = new HashMap<>();
 
     /**
      * The authorization failures. They are kept separately, since a successful connection does not show that they are
      * resolved.
      */
+    @GuardedBy("this")
     private final Map<Integer, Obstacle> ofRequests = new HashMap<>();
 
     /** Returns the current obstacles by broker id. */

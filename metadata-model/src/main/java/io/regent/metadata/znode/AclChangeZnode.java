@@ -1,9 +1,7 @@
 package io.regent.metadata.znode;
 
 import io.regent.metadata.znode.AclZnode.PatternType;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 
 /**
  * {@code /kafka-acl-changes/acl_changes_NNNNNNNNNN} and {@code /kafka-acl-extended-changes/acl_changes_NNNNNNNNNN},
@@ -56,35 +54,11 @@ public final class AclChangeZnode {
             }
             return new Content(PatternType.LITERAL, text.substring(0, colon), text.substring(colon + 1));
         }
-        return Json.read(path, data, json -> extended(new JsonFieldReader(path, json)));
-    }
-
-    private static Content extended(JsonFieldReader fields) throws IOException, BadZnodeException {
-        String resourceType = null;
-        String name = null;
-        Optional<PatternType> patternType = Optional.empty();
-        while (fields.next()) {
-            switch (fields.name()) {
-                case "resourceType" -> resourceType = fields.text();
-                case "name" -> name = fields.text();
-                case "patternType" -> patternType = Optional.of(patternType(fields));
-                default -> fields.skip();
-            }
+        Tree tree = Tree.read(path, data);
+        String patternType = tree.text("patternType");
+        if (!patternType.equals(PatternType.PREFIXED.name())) {
+            throw tree.bad("patternType", "is '" + patternType + "' instead of PREFIXED");
         }
-        if (resourceType == null) {
-            throw fields.missing("resourceType");
-        }
-        if (name == null) {
-            throw fields.missing("name");
-        }
-        return new Content(patternType.orElseThrow(() -> fields.missing("patternType")), resourceType, name);
-    }
-
-    private static PatternType patternType(JsonFieldReader fields) throws IOException, BadZnodeException {
-        String text = fields.text();
-        if (text.equals(PatternType.PREFIXED.name())) {
-            return PatternType.PREFIXED;
-        }
-        throw fields.bad("is '" + text + "' instead of PREFIXED");
+        return new Content(PatternType.PREFIXED, tree.text("resourceType"), tree.text("name"));
     }
 }

@@ -1,6 +1,6 @@
 package io.regent.metadata.znode;
 
-import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -57,42 +57,11 @@ public final class AclZnode {
     }
 
     public static List<Entry> decode(String path, byte[] data) throws BadZnodeException {
-        return Json.read(path, data, json -> entries(path, new JsonFieldReader(path, json)));
-    }
-
-    private static List<Entry> entries(String path, JsonFieldReader fields) throws IOException, BadZnodeException {
-        List<Entry> entries = null;
-        while (fields.next()) {
-            if (fields.name().equals("acls")) {
-                entries = fields.list(() -> entry(path, fields.object()));
-            } else {
-                fields.skip();
-            }
-        }
-        if (entries == null) {
-            throw fields.missing("acls");
+        List<Entry> entries = new ArrayList<>();
+        for (Tree acl : Tree.read(path, data).objects("acls")) {
+            entries.add(new Entry(
+                    acl.text("principal"), acl.text("permissionType"), acl.text("host"), acl.text("operation")));
         }
         return entries;
-    }
-
-    private static Entry entry(String path, JsonFieldReader fields) throws IOException, BadZnodeException {
-        String principal = null;
-        String permissionType = null;
-        String host = null;
-        String operation = null;
-        while (fields.next()) {
-            switch (fields.name()) {
-                case "principal" -> principal = fields.text();
-                case "permissionType" -> permissionType = fields.text();
-                case "host" -> host = fields.text();
-                case "operation" -> operation = fields.text();
-                default -> fields.skip();
-            }
-        }
-        if (principal == null || permissionType == null || host == null || operation == null) {
-            throw new BadZnodeException(
-                    path, "an element of 'acls' lacks principal, permissionType, host or operation");
-        }
-        return new Entry(principal, permissionType, host, operation);
     }
 }

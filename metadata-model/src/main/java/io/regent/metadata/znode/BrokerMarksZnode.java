@@ -20,14 +20,14 @@ public final class BrokerMarksZnode {
     public static byte[] encode(BrokerMarks marks) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
-            JsonFieldReader.writeObjects(
+            JsonFields.writeObjects(
                     json, "maintenance", marks.maintenance().entrySet(), mark -> {
                         json.writeNumberField("id", mark.getKey());
                         json.writeNumberField("since", mark.getValue());
                     });
-            JsonFieldReader.write(json, "drained", Replicas.of(marks.drained()));
+            JsonFields.write(json, "drained", Replicas.of(marks.drained()));
             if (!marks.leftMaintenance().isEmpty()) {
-                JsonFieldReader.write(json, "left_maintenance", Replicas.of(marks.leftMaintenance()));
+                JsonFields.write(json, "left_maintenance", Replicas.of(marks.leftMaintenance()));
             }
         });
     }

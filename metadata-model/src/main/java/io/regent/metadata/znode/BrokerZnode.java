@@ -5,6 +5,7 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.BrokerRegistration.FeatureRange;
 import io.regent.metadata.Endpoint;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -125,128 +126,87 @@ public final class BrokerZnode {
      */
     public static BrokerRegistration decode(int brokerId, byte[] data, long czxid) throws BadZnodeException {
         String path = path(brokerId);
-        return Json.read(
-                path, data, json -> new Draft(path, new JsonFieldReader(path, json)).registration(brokerId, czxid));
+        // Kafka writes null for a missing host, and reads null as absent everywhere.
+        Tree tree = Tree.read(path, data).withoutNulls();
+        int version = tree.integer("version", 1);
+        return new BrokerRegistration(
+                brokerId,
+                czxid,
+                endpoints(path, tree, version),
+                tree.optionalText("rack"),
+                tree.optionalInteger("jmx_port", NO_PORT).orElse(NO_PORT),
+                features(tree.optionalObject("features")),
+                tree.has("timestamp") ? tree.numberInText("timestamp") : 0,
+                version);
     }
 
-    /**
-     * The fields of a registration in the order of the JSON. How to interpret them depends on the version, which may
-     * come last.
-     */
-    private static final class Draft {
-        private final String path;
-        private int version;
-        private String host;
-        private int port = NO_PORT;
-        private int jmxPort = NO_PORT;
-        private long timestampMs;
-        private Optional<String> rack = Optional.empty();
-        private List<String> endpoints;
-        private Map<String, String> protocols = Map.of();
-        private final Map<String, FeatureRange> features = new TreeMap<>();
-
-        Draft(String path, JsonFieldReader fields) throws IOException, BadZnodeException {
-            this.path = path;
-            while (fields.next()) {
-                // Kafka writes null for a missing host, and reads null as absent everywhere.
-                if (fields.isNull()) {
-                    continue;
-                }
-                switch (fields.name()) {
-                    case "version" -> version = fields.integer(1);
-                    case "host" -> host = fields.text();
-                    case "port" -> port = fields.integer(NO_PORT);
-                    case "jmx_port" -> jmxPort = fields.integer(NO_PORT);
-                    case "timestamp" -> timestampMs = fields.numberInText();
-                    case "rack" -> rack = Optional.of(fields.text());
-                    case "endpoints" -> endpoints = fields.list(fields::text);
-                    case "listener_security_protocol_map" -> protocols = fields.texts();
-                    case "features" -> readFeatures(fields.object());
-                    default -> fields.skip();
-                }
+    private static Map<String, FeatureRange> features(Tree named) throws BadZnodeException {
+        Map<String, FeatureRange> features = new TreeMap<>();
+        for (String name : named.names()) {
+            Tree range = named.object(name);
+            int min = range.optionalInteger("min_version", 0).orElse(0);
+            int max = range.optionalInteger("max_version", 0).orElse(-1);
+            if (max < min) {
+                throw named.bad(name, "has an invalid version range from " + min + " to " + max);
             }
-            if (version == 0) {
-                throw fields.missing("version");
-            }
+            features.put(name, new FeatureRange(min, max));
         }
+        return features;
+    }
 
-        private void readFeatures(JsonFieldReader named) throws IOException, BadZnodeException {
-            while (named.next()) {
-                int min = 0;
-                int max = -1;
-                JsonFieldReader range = named.object();
-                while (range.next()) {
-                    switch (range.name()) {
-                        case "min_version" -> min = range.integer(0);
-                        case "max_version" -> max = range.integer(0);
-                        default -> range.skip();
-                    }
-                }
-                if (max < min) {
-                    throw named.bad("has an invalid version range from " + min + " to " + max);
-                }
-                features.put(named.name(), new FeatureRange(min, max));
-            }
+    private static List<Endpoint> endpoints(String path, Tree tree, int version) throws BadZnodeException {
+        if (version == 1) {
+            return List.of(
+                    new Endpoint(PLAINTEXT, PLAINTEXT, tree.text("host"), checkedPort(path, tree.integer("port"))));
         }
+        List<String> endpoints = tree.texts("endpoints");
+        if (endpoints.isEmpty()) {
+            throw tree.bad("endpoints", "is missing");
+        }
+        Map<String, String> protocols =
+                tree.optionalObject("listener_security_protocol_map").asTexts();
+        List<Endpoint> parsed = new ArrayList<>();
+        for (String text : endpoints) {
+            parsed.add(endpoint(path, text, protocols));
+        }
+        if (parsed.stream().map(Endpoint::listener).distinct().count() != parsed.size()) {
+            throw tree.bad("endpoints", "names a listener twice: " + endpoints);
+        }
+        return List.copyOf(parsed);
+    }
 
-        BrokerRegistration registration(int brokerId, long czxid) throws BadZnodeException {
-            return new BrokerRegistration(
-                    brokerId, czxid, parsedEndpoints(), rack, jmxPort, features, timestampMs, version);
+    private static Endpoint endpoint(String path, String text, Map<String, String> protocols) throws BadZnodeException {
+        Matcher match = ENDPOINT.matcher(text);
+        if (!match.matches()) {
+            throw new BadZnodeException(path, "endpoint '" + text + "' is not LISTENER://host:port");
         }
+        String listener = match.group(1).toUpperCase(Locale.ROOT);
+        return new Endpoint(
+                listener,
+                protocol(path, match.group(1), listener, protocols),
+                match.group(2),
+                checkedPort(path, Integer.parseInt(match.group(3))));
+    }
 
-        private List<Endpoint> parsedEndpoints() throws BadZnodeException {
-            if (version == 1) {
-                if (host == null || port == NO_PORT) {
-                    throw new BadZnodeException(path, "'host' or 'port' is missing");
-                }
-                return List.of(new Endpoint(PLAINTEXT, PLAINTEXT, host, checkedPort(port)));
-            }
-            if (endpoints == null || endpoints.isEmpty()) {
-                throw new BadZnodeException(path, "'endpoints' is missing");
-            }
-            Endpoint[] parsed = new Endpoint[endpoints.size()];
-            for (int i = 0; i < parsed.length; i++) {
-                parsed[i] = endpoint(endpoints.get(i));
-            }
-            if (List.of(parsed).stream().map(Endpoint::listener).distinct().count() != parsed.length) {
-                throw new BadZnodeException(path, "'endpoints' names a listener twice: " + endpoints);
-            }
-            return List.of(parsed);
+    /** Before version 4 a listener was named after its protocol. */
+    private static String protocol(String path, String written, String listener, Map<String, String> protocols)
+            throws BadZnodeException {
+        String protocol = protocols.isEmpty() ? listener : protocols.getOrDefault(listener, protocols.get(written));
+        if (protocol == null) {
+            throw new BadZnodeException(path, "listener '" + listener + "' is not in 'listener_security_protocol_map'");
         }
+        String known = protocol.toUpperCase(Locale.ROOT);
+        if (!PROTOCOLS.contains(known)) {
+            throw new BadZnodeException(
+                    path, "listener '" + listener + "' has the unknown security protocol '" + protocol + "'");
+        }
+        return known;
+    }
 
-        private Endpoint endpoint(String text) throws BadZnodeException {
-            Matcher match = ENDPOINT.matcher(text);
-            if (!match.matches()) {
-                throw new BadZnodeException(path, "endpoint '" + text + "' is not LISTENER://host:port");
-            }
-            String listener = match.group(1).toUpperCase(Locale.ROOT);
-            return new Endpoint(
-                    listener,
-                    protocol(match.group(1), listener),
-                    match.group(2),
-                    checkedPort(Integer.parseInt(match.group(3))));
+    private static int checkedPort(String path, int value) throws BadZnodeException {
+        if (value < 0 || value > MAX_PORT) {
+            throw new BadZnodeException(path, "port " + value + " is not between 0 and " + MAX_PORT);
         }
-
-        /** Before version 4 a listener was named after its protocol. */
-        private String protocol(String written, String listener) throws BadZnodeException {
-            String protocol = protocols.isEmpty() ? listener : protocols.getOrDefault(listener, protocols.get(written));
-            if (protocol == null) {
-                throw new BadZnodeException(
-                        path, "listener '" + listener + "' is not in 'listener_security_protocol_map'");
-            }
-            String known = protocol.toUpperCase(Locale.ROOT);
-            if (!PROTOCOLS.contains(known)) {
-                throw new BadZnodeException(
-                        path, "listener '" + listener + "' has the unknown security protocol '" + protocol + "'");
-            }
-            return known;
-        }
-
-        private int checkedPort(int value) throws BadZnodeException {
-            if (value < 0 || value > MAX_PORT) {
-                throw new BadZnodeException(path, "port " + value + " is not between 0 and " + MAX_PORT);
-            }
-            return value;
-        }
+        return value;
     }
 }

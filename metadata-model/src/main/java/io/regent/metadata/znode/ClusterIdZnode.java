@@ -1,7 +1,5 @@
 package io.regent.metadata.znode;
 
-import java.io.IOException;
-
 /** {@code /cluster/id}: the cluster's id, created at its first start. */
 public final class ClusterIdZnode {
 
@@ -17,20 +15,10 @@ public final class ClusterIdZnode {
     }
 
     public static String decode(byte[] data) throws BadZnodeException {
-        return Json.read(PATH, data, json -> id(new JsonFieldReader(PATH, json)));
-    }
-
-    private static String id(JsonFieldReader fields) throws IOException, BadZnodeException {
-        String id = "";
-        while (fields.next()) {
-            if (fields.name().equals("id")) {
-                id = fields.text();
-            } else {
-                fields.skip();
-            }
-        }
+        Tree tree = Tree.read(PATH, data);
+        String id = tree.text("id");
         if (id.isEmpty()) {
-            throw fields.missing("id");
+            throw tree.bad("id", "is missing");
         }
         return id;
     }

@@ -1,6 +1,5 @@
 package io.regent.metadata.znode;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -39,28 +38,18 @@ public final class ConfigChangeZnode {
     /** The entity of a notification, as {@code TYPE/NAME}; version 1 has type and name in separate fields. */
     public static String decode(String path, byte[] data) throws BadZnodeException {
         String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
-        return text.startsWith(OF_GROUP)
-                ? text
-                : Json.read(path, data, json -> entityPath(new JsonFieldReader(path, json)));
-    }
-
-    private static String entityPath(JsonFieldReader fields) throws IOException, BadZnodeException {
-        String entityPath = "";
-        String type = "";
-        String name = "";
-        while (fields.next()) {
-            switch (fields.name()) {
-                case "entity_path" -> entityPath = fields.text();
-                case "entity_type" -> type = fields.text();
-                case "entity_name" -> name = fields.text();
-                default -> fields.skip();
-            }
+        if (text.startsWith(OF_GROUP)) {
+            return text;
         }
+        Tree tree = Tree.read(path, data);
+        String entityPath = tree.optionalText("entity_path").orElse("");
+        String type = tree.optionalText("entity_type").orElse("");
+        String name = tree.optionalText("entity_name").orElse("");
         if (!entityPath.isEmpty()) {
             return entityPath;
         }
         if (type.isEmpty() || name.isEmpty()) {
-            throw fields.missing("entity_path");
+            throw tree.bad("entity_path", "is missing");
         }
         return type + "/" + name;
     }

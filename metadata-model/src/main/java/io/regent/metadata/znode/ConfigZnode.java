@@ -1,6 +1,5 @@
 package io.regent.metadata.znode;
 
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.SortedMap;
@@ -65,7 +64,7 @@ public final class ConfigZnode {
     public static byte[] encode(Map<String, String> config) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
-            JsonFieldReader.write(json, "config", config);
+            JsonFields.write(json, "config", config);
         });
     }
 
@@ -78,24 +77,12 @@ public final class ConfigZnode {
             return new TreeMap<>();
         }
         try {
-            return Json.read(path, data, json -> config(new JsonFieldReader(path, json)));
+            return Tree.read(path, data).optionalObject("config").asTexts();
         } catch (BadZnodeException e) {
             // The parser's message quotes the data.
             boolean hasSecrets =
                     path.startsWith(EntityType.USERS.parent()) || path.startsWith(EntityType.BROKERS.parent());
             throw hasSecrets ? new BadZnodeException(path, "it is not a configuration in JSON") : e;
         }
-    }
-
-    private static SortedMap<String, String> config(JsonFieldReader fields) throws IOException, BadZnodeException {
-        SortedMap<String, String> config = new TreeMap<>();
-        while (fields.next()) {
-            if (fields.name().equals("config")) {
-                config.putAll(fields.texts());
-            } else {
-                fields.skip();
-            }
-        }
-        return config;
     }
 }

@@ -1,7 +1,5 @@
 package io.regent.metadata.znode;
 
-import java.io.IOException;
-
 /** {@code /controller}, ephemeral: the active controller. */
 public final class ControllerZnode {
 
@@ -44,24 +42,10 @@ public final class ControllerZnode {
 
     /** Reads version 2, and 1, which has no KRaft epoch. */
     public static Content decode(byte[] data) throws BadZnodeException {
-        return Json.read(PATH, data, json -> content(new JsonFieldReader(PATH, json)));
-    }
-
-    private static Content content(JsonFieldReader fields) throws IOException, BadZnodeException {
-        int brokerId = -1;
-        long timestampMs = 0;
-        int kraftControllerEpoch = NO_KRAFT;
-        while (fields.next()) {
-            switch (fields.name()) {
-                case "brokerid" -> brokerId = fields.integer(0);
-                case "timestamp" -> timestampMs = fields.numberInText();
-                case "kraftControllerEpoch" -> kraftControllerEpoch = fields.integer(NO_KRAFT);
-                default -> fields.skip();
-            }
-        }
-        if (brokerId < 0) {
-            throw fields.missing("brokerid");
-        }
-        return new Content(brokerId, timestampMs, kraftControllerEpoch);
+        Tree tree = Tree.read(PATH, data);
+        return new Content(
+                tree.integer("brokerid"),
+                tree.has("timestamp") ? tree.numberInText("timestamp") : 0,
+                tree.optionalInteger("kraftControllerEpoch", NO_KRAFT).orElse(NO_KRAFT));
     }
 }

@@ -1,6 +1,5 @@
 package io.regent.metadata.znode;
 
-import java.io.IOException;
 import java.util.List;
 
 /** {@code /delegation_token/tokens/ID}: a delegation token without its secret (KIP-48). */
@@ -54,40 +53,14 @@ public final class DelegationTokenZnode {
     }
 
     public static Content decode(String tokenId, byte[] data) throws BadZnodeException {
-        String path = path(tokenId);
-        return Json.read(path, data, json -> token(new JsonFieldReader(path, json)));
-    }
-
-    private static Content token(JsonFieldReader fields) throws IOException, BadZnodeException {
-        String tokenId = null;
-        String owner = null;
-        String requester = null;
-        List<String> renewers = List.of();
-        long issueMs = -1;
-        long expiryMs = -1;
-        long maxMs = -1;
-        while (fields.next()) {
-            switch (fields.name()) {
-                case "tokenId" -> tokenId = fields.text();
-                case "owner" -> owner = fields.text();
-                case "tokenRequester" -> requester = fields.text();
-                case "renewers" -> renewers = fields.list(fields::text);
-                case "issueTimestamp" -> issueMs = fields.number(0, Long.MAX_VALUE);
-                case "expiryTimestamp" -> expiryMs = fields.number(0, Long.MAX_VALUE);
-                case "maxTimestamp" -> maxMs = fields.number(0, Long.MAX_VALUE);
-                default -> fields.skip();
-            }
-        }
-        if (tokenId == null) {
-            throw fields.missing("tokenId");
-        }
-        if (owner == null) {
-            throw fields.missing("owner");
-        }
-        if (issueMs < 0 || expiryMs < 0 || maxMs < 0) {
-            throw fields.missing(issueMs < 0 ? "issueTimestamp" : expiryMs < 0 ? "expiryTimestamp" : "maxTimestamp");
-        }
-        Lifetime lifetime = new Lifetime(issueMs, expiryMs, maxMs);
-        return new Content(tokenId, owner, requester == null ? owner : requester, renewers, lifetime);
+        Tree tree = Tree.read(path(tokenId), data);
+        String owner = tree.text("owner");
+        return new Content(
+                tree.text("tokenId"),
+                owner,
+                tree.optionalText("tokenRequester").orElse(owner),
+                tree.optionalTexts("renewers"),
+                new Lifetime(
+                        tree.number("issueTimestamp"), tree.number("expiryTimestamp"), tree.number("maxTimestamp")));
     }
 }

@@ -5,7 +5,6 @@ import io.regent.metadata.Feature;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.FinalizedFeatures.Levels;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,7 +29,7 @@ public final class FeatureZnode {
             json.writeNumberField("version", features.format());
             json.writeNumberField("status", features.enabled() ? 1 : 0);
             if (!features.disabling().isEmpty()) {
-                JsonFieldReader.writeTexts(
+                JsonFields.writeTexts(
                         json,
                         DISABLING,
                         features.disabling().stream().map(Feature::key).toList());
@@ -48,55 +47,28 @@ public final class FeatureZnode {
     }
 
     public static FinalizedFeatures decode(byte[] data) throws BadZnodeException {
-        return Json.read(PATH, data, json -> features(new JsonFieldReader(PATH, json)));
-    }
-
-    private static FinalizedFeatures features(JsonFieldReader fields) throws IOException, BadZnodeException {
-        int version = 0;
-        int status = -1;
-        List<String> disabling = List.of();
-        SortedMap<String, Levels> levels = new TreeMap<>();
-        while (fields.next()) {
-            switch (fields.name()) {
-                case "version" ->
-                    version = Math.toIntExact(
-                            fields.number(FinalizedFeatures.FIRST_FORMAT, FinalizedFeatures.CURRENT_FORMAT));
-                case "status" -> status = Math.toIntExact(fields.number(0, 1));
-                case DISABLING -> disabling = fields.list(fields::text);
-                case "features" -> readLevels(fields.object(), levels);
-                default -> fields.skip();
-            }
-        }
-        if (version == 0) {
-            throw fields.missing("version");
-        }
-        if (status < 0) {
-            throw fields.missing("status");
-        }
-        FinalizedFeatures features = new FinalizedFeatures(version, status == 1, levels);
-        for (String key : disabling) {
+        Tree tree = Tree.read(PATH, data);
+        FinalizedFeatures features = new FinalizedFeatures(
+                (int) tree.number("version", FinalizedFeatures.FIRST_FORMAT, FinalizedFeatures.CURRENT_FORMAT),
+                tree.number("status", 0, 1) == 1,
+                levels(tree.optionalObject("features")));
+        for (String key : tree.optionalTexts(DISABLING)) {
             features = Feature.byKey(key).map(features::withDisabling).orElse(features);
         }
         return features;
     }
 
-    private static void readLevels(JsonFieldReader features, SortedMap<String, Levels> levels)
-            throws IOException, BadZnodeException {
-        while (features.next()) {
-            int min = 1;
-            int max = -1;
-            JsonFieldReader level = features.object();
-            while (level.next()) {
-                switch (level.name()) {
-                    case "min_version_level" -> min = level.integer(0);
-                    case "max_version_level" -> max = level.integer(0);
-                    default -> level.skip();
-                }
-            }
+    private static SortedMap<String, Levels> levels(Tree features) throws BadZnodeException {
+        SortedMap<String, Levels> levels = new TreeMap<>();
+        for (String name : features.names()) {
+            Tree range = features.object(name);
+            int min = range.optionalInteger("min_version_level", 0).orElse(1);
+            int max = range.optionalInteger("max_version_level", 0).orElse(-1);
             if (max < min) {
-                throw features.bad("has an invalid range of levels from " + min + " to " + max);
+                throw features.bad(name, "has an invalid range of levels from " + min + " to " + max);
             }
-            levels.put(features.name(), new Levels(min, max));
+            levels.put(name, new Levels(min, max));
         }
+        return levels;
     }
 }

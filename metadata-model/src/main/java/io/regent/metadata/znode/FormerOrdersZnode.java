@@ -23,9 +23,9 @@ public final class FormerOrdersZnode {
     public static byte[] encode(SortedMap<PartitionId, Replicas> orders) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
-            JsonFieldReader.writeObjects(json, "partitions", orders.entrySet(), order -> {
-                JsonFieldReader.write(json, order.getKey());
-                JsonFieldReader.write(json, "replicas", order.getValue());
+            JsonFields.writeObjects(json, "partitions", orders.entrySet(), order -> {
+                JsonFields.write(json, order.getKey());
+                JsonFields.write(json, "replicas", order.getValue());
             });
         });
     }

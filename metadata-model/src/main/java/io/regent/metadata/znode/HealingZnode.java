@@ -26,7 +26,7 @@ public final class HealingZnode {
             json.writeBooleanField("enabled", report.enabled());
             json.writeNumberField("controller_epoch", report.controllerEpoch());
             json.writeNumberField("checked", report.checkedMs());
-            JsonFieldReader.writeObjects(json, "dead", report.dead().entrySet(), entry -> {
+            JsonFields.writeObjects(json, "dead", report.dead().entrySet(), entry -> {
                 DeadBroker broker = entry.getValue();
                 json.writeNumberField("id", entry.getKey());
                 json.writeNumberField("epoch", broker.epoch());
@@ -34,17 +34,17 @@ public final class HealingZnode {
                 json.writeNumberField("delay_from", broker.delayFromMs());
                 json.writeNumberField("due", broker.dueMs());
                 json.writeNumberField("replicas", broker.replicas());
-                JsonFieldReader.write(json, "verdict", broker.verdict());
+                JsonFields.write(json, "verdict", broker.verdict());
                 json.writeBooleanField("directory", broker.isDirectory());
             });
             if (report.estimate().isPresent()) {
                 Estimate estimate = report.estimate().get();
                 json.writeObjectFieldStart("estimate");
-                JsonFieldReader.write(json, "brokers", Replicas.of(List.copyOf(estimate.brokers())));
+                JsonFields.write(json, "brokers", Replicas.of(List.copyOf(estimate.brokers())));
                 json.writeNumberField("partitions", estimate.partitions());
                 json.writeNumberField("copies", estimate.copies());
                 json.writeNumberField("bytes", estimate.bytes());
-                JsonFieldReader.writeTexts(json, "problems", estimate.problems());
+                JsonFields.writeTexts(json, "problems", estimate.problems());
                 json.writeEndObject();
             }
         });

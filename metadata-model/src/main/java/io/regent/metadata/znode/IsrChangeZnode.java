@@ -19,10 +19,10 @@ public final class IsrChangeZnode {
     private IsrChangeZnode() {}
 
     public static byte[] encode(Collection<PartitionId> partitions) {
-        return Json.object(json -> JsonFieldReader.writePartitions(json, partitions));
+        return Json.object(json -> JsonFields.writePartitions(json, partitions));
     }
 
     public static List<PartitionId> decode(String path, byte[] data) throws BadZnodeException {
-        return Json.read(path, data, json -> new JsonFieldReader(path, json).onlyPartitions());
+        return Tree.read(path, data).partitions();
     }
 }

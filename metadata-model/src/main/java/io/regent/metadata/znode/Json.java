@@ -2,8 +2,6 @@ package io.regent.metadata.znode;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import java.io.IOException;
@@ -12,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Opens Jackson's parsers and generators over bytes, with its exceptions turned into ours. Used by any thread. */
+/** Turns JSON objects into a znode's bytes, and such bytes into text. Used by any thread. */
 final class Json {
 
     static final JsonFactory FACTORY = JsonFactory.builder()
@@ -29,12 +27,6 @@ final class Json {
         void to(JsonGenerator json) throws IOException;
     }
 
-    /** Reads a value. */
-    @FunctionalInterface
-    interface Reading<T> {
-        T from(JsonParser json) throws IOException, BadZnodeException;
-    }
-
     /** The JSON object whose fields {@code fields} writes. */
     static byte[] object(Writing fields) {
         ByteArrayBuilder bytes = new ByteArrayBuilder();
@@ -46,29 +38,6 @@ final class Json {
             throw new UncheckedIOException("failed to write JSON to a memory buffer", e);
         }
         return bytes.toByteArray();
-    }
-
-    /**
-     * Reads one JSON value that fills the data.
-     *
-     * @throws BadZnodeException when the data is missing, invalid JSON, or rejected by {@code reading}
-     */
-    static <T> T read(String path, byte[] data, Reading<T> reading) throws BadZnodeException {
-        if (data == null || data.length == 0) {
-            throw new BadZnodeException(path, "it has no data");
-        }
-        try (JsonParser json = FACTORY.createParser(data)) {
-            json.nextToken();
-            T value = reading.from(json);
-            if (json.nextToken() != null) {
-                throw new BadZnodeException(path, "there is trailing data after the JSON value");
-            }
-            return value;
-        } catch (JsonProcessingException e) {
-            throw new BadZnodeException(path, "it is not valid JSON: " + e.getOriginalMessage());
-        } catch (IOException e) {
-            throw new BadZnodeException(path, "it is not valid UTF-8: " + e.getMessage());
-        }
     }
 
     /**

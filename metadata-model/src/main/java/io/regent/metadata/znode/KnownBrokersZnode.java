@@ -1,7 +1,7 @@
 package io.regent.metadata.znode;
 
 import io.regent.metadata.KnownBrokers;
-import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,50 +39,22 @@ public final class KnownBrokersZnode {
 
     /** Reads the record. The znode has no data until a term has written it, which gives {@link KnownBrokers#NONE}. */
     public static KnownBrokers decode(byte[] data) throws BadZnodeException {
-        return data == null || data.length == 0
-                ? KnownBrokers.NONE
-                : Json.read(PATH, data, json -> known(new JsonFieldReader(PATH, json)));
-    }
-
-    private static KnownBrokers known(JsonFieldReader fields) throws IOException, BadZnodeException {
-        int version = LAST_VERSION_WITH_GUESSES;
-        int controllerEpoch = KnownBrokers.NONE.controllerEpoch();
-        int otherTerms = KnownBrokers.NONE.otherTerms();
+        if (data == null || data.length == 0) {
+            return KnownBrokers.NONE;
+        }
+        Tree tree = Tree.read(PATH, data);
+        int version = tree.optionalInteger("version", Integer.MIN_VALUE).orElse(LAST_VERSION_WITH_GUESSES);
         SortedMap<Integer, KnownBrokers.Entry> brokers = new TreeMap<>();
-        while (fields.next()) {
-            switch (fields.name()) {
-                case "version" -> version = fields.integer();
-                case "controller_epoch" -> controllerEpoch = fields.integer();
-                case "other_terms" -> otherTerms = fields.integer();
-                case "brokers" ->
-                    fields.list(() -> broker(fields.object()))
-                            .forEach(each -> brokers.put(each.getKey(), each.getValue()));
-                default -> fields.skip();
-            }
+        for (Tree broker : tree.has("brokers") ? tree.objects("brokers") : List.<Tree>of()) {
+            int minIsr = broker.optionalInteger("min_isr", 0).orElse(KnownBrokers.UNKNOWN_MIN_ISR);
+            boolean isGuess = version <= LAST_VERSION_WITH_GUESSES && minIsr == 1;
+            brokers.put(
+                    broker.integer("id"),
+                    new KnownBrokers.Entry(broker.number("epoch"), isGuess ? KnownBrokers.UNKNOWN_MIN_ISR : minIsr));
         }
-        if (version <= LAST_VERSION_WITH_GUESSES) {
-            brokers.replaceAll((id, entry) ->
-                    entry.minIsr() == 1 ? new KnownBrokers.Entry(entry.epoch(), KnownBrokers.UNKNOWN_MIN_ISR) : entry);
-        }
-        return new KnownBrokers(controllerEpoch, otherTerms, brokers);
-    }
-
-    private static Map.Entry<Integer, KnownBrokers.Entry> broker(JsonFieldReader fields)
-            throws IOException, BadZnodeException {
-        int id = -1;
-        long epoch = -1;
-        int minIsr = KnownBrokers.UNKNOWN_MIN_ISR;
-        while (fields.next()) {
-            switch (fields.name()) {
-                case "id" -> id = fields.integer(0);
-                case "epoch" -> epoch = fields.number(0, Long.MAX_VALUE);
-                case "min_isr" -> minIsr = fields.integer(0);
-                default -> fields.skip();
-            }
-        }
-        if (id < 0 || epoch < 0) {
-            throw fields.missing(id < 0 ? "id" : "epoch");
-        }
-        return Map.entry(id, new KnownBrokers.Entry(epoch, minIsr));
+        return new KnownBrokers(
+                tree.optionalInteger("controller_epoch", Integer.MIN_VALUE).orElse(KnownBrokers.NONE.controllerEpoch()),
+                tree.optionalInteger("other_terms", Integer.MIN_VALUE).orElse(KnownBrokers.NONE.otherTerms()),
+                brokers);
     }
 }

@@ -1,7 +1,5 @@
 package io.regent.metadata.znode;
 
-import java.io.IOException;
-
 /** {@code /log_dir_event_notification/log_dir_event_NNNNNNNNNN}, sequential: a log directory of a broker has failed. */
 public final class LogDirEventZnode {
 
@@ -26,21 +24,6 @@ public final class LogDirEventZnode {
 
     /** The broker that has lost a log directory. */
     public static int decode(String path, byte[] data) throws BadZnodeException {
-        return Json.read(path, data, json -> brokerId(new JsonFieldReader(path, json)));
-    }
-
-    private static int brokerId(JsonFieldReader fields) throws IOException, BadZnodeException {
-        int brokerId = -1;
-        while (fields.next()) {
-            if (fields.name().equals("broker")) {
-                brokerId = fields.integer(0);
-            } else {
-                fields.skip();
-            }
-        }
-        if (brokerId < 0) {
-            throw fields.missing("broker");
-        }
-        return brokerId;
+        return Tree.read(path, data).integer("broker");
     }
 }

@@ -4,7 +4,6 @@ import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /** {@code /brokers/topics/TOPIC/partitions/N/state}: a partition's leader, its epoch, and the ISR. */
@@ -71,11 +70,7 @@ public final class PartitionStateZnode {
      */
     public static PartitionState decode(PartitionId partition, byte[] data, int znodeVersion) throws BadZnodeException {
         PartitionState usual = data == null ? null : usualState(new PlainJson(data), znodeVersion);
-        if (usual != null) {
-            return usual;
-        }
-        String path = path(partition);
-        return Json.read(path, data, json -> state(new JsonFieldReader(path, json), znodeVersion));
+        return usual != null ? usual : state(Tree.read(path(partition), data), znodeVersion);
     }
 
     /**
@@ -112,44 +107,15 @@ public final class PartitionStateZnode {
                 : null;
     }
 
-    private static PartitionState state(JsonFieldReader fields, int znodeVersion)
-            throws IOException, BadZnodeException {
-        int leader = Integer.MIN_VALUE;
-        int leaderEpoch = -1;
-        int controllerEpoch = -1;
-        Replicas isr = null;
-        LeaderRecovery recovery = LeaderRecovery.RECOVERED;
-        while (fields.next()) {
-            switch (fields.name()) {
-                case "leader" -> leader = fields.integer(PartitionState.NO_LEADER);
-                case "leader_epoch" -> leaderEpoch = fields.integer(0);
-                case "controller_epoch" -> controllerEpoch = fields.integer(0);
-                case "isr" -> isr = fields.replicas();
-                case "leader_recovery_state" -> recovery = recovery(fields);
-                default -> fields.skip();
-            }
-        }
-        if (leader == Integer.MIN_VALUE) {
-            throw fields.missing("leader");
-        }
-        if (leaderEpoch < 0) {
-            throw fields.missing("leader_epoch");
-        }
-        if (controllerEpoch < 0) {
-            throw fields.missing("controller_epoch");
-        }
-        if (isr == null) {
-            throw fields.missing("isr");
-        }
-        return new PartitionState(leader, leaderEpoch, isr, recovery, controllerEpoch, znodeVersion);
-    }
-
-    private static LeaderRecovery recovery(JsonFieldReader fields) throws IOException, BadZnodeException {
-        int code = fields.integer();
-        try {
-            return LeaderRecovery.of(code);
-        } catch (IllegalArgumentException e) {
-            throw fields.bad("is " + code + ", which is neither 0 nor 1");
-        }
+    private static PartitionState state(Tree tree, int znodeVersion) throws BadZnodeException {
+        return new PartitionState(
+                tree.integer("leader", PartitionState.NO_LEADER),
+                tree.integer("leader_epoch"),
+                tree.replicasOrNone("isr"),
+                tree.has("leader_recovery_state")
+                        ? LeaderRecovery.of((int) tree.number("leader_recovery_state", 0, 1))
+                        : LeaderRecovery.RECOVERED,
+                tree.integer("controller_epoch"),
+                znodeVersion);
     }
 }

@@ -5,10 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads JSON as controllers write it: without spaces, escapes and large numbers. Anything else is left to
- * {@link JsonFieldReader}, which also reports errors. It exists for speed: a cluster has hundreds of thousands of such
- * znodes, and a node that has just started reads them with code that is not JIT-compiled yet. Used within one call, by
- * one thread.
+ * Reads JSON as controllers write it: without spaces, escapes and large numbers. Anything else is left to {@link Tree},
+ * which also reports errors. It exists for speed: a cluster has hundreds of thousands of such znodes, and a node that
+ * has just started reads them with code that is not JIT-compiled yet. Used within one call, by one thread.
  */
 final class PlainJson {
 

@@ -30,49 +30,49 @@ public final class PlanProgressZnode {
             json.writeStringField(
                     "settled",
                     Base64.getEncoder().encodeToString(progress.settled().toByteArray()));
-            JsonFieldReader.write(json, "prepared", Replicas.of(progress.prepared()));
-            JsonFieldReader.write(json, "started", Replicas.of(progress.started()));
+            JsonFields.write(json, "prepared", Replicas.of(progress.prepared()));
+            JsonFields.write(json, "started", Replicas.of(progress.started()));
             write(json, progress.status());
         });
     }
 
     private static void write(JsonGenerator json, PlanStatus status) throws IOException {
-        JsonFieldReader.write(json, "phase", status.phase());
+        JsonFields.write(json, "phase", status.phase());
         json.writeNumberField("done", status.done());
         json.writeNumberField("skipped", status.skipped());
-        JsonFieldReader.writeObjects(json, "first_skipped", status.firstSkipped(), skipped -> {
-            JsonFieldReader.write(json, skipped.partition());
+        JsonFields.writeObjects(json, "first_skipped", status.firstSkipped(), skipped -> {
+            JsonFields.write(json, skipped.partition());
             json.writeStringField("reason", skipped.reason());
         });
         json.writeNumberField("running_count", status.runningCount());
-        JsonFieldReader.writeObjects(json, "running", status.running(), move -> {
-            JsonFieldReader.write(json, move.partition());
-            JsonFieldReader.write(json, "from", move.from());
-            JsonFieldReader.write(json, "to", move.to());
+        JsonFields.writeObjects(json, "running", status.running(), move -> {
+            JsonFields.write(json, move.partition());
+            JsonFields.write(json, "from", move.from());
+            JsonFields.write(json, "to", move.to());
             if (move.leader() != PartitionState.NO_LEADER) {
                 json.writeNumberField("leader", move.leader());
             }
             json.writeNumberField("bytes_done", move.bytesDone());
             json.writeNumberField("bytes_total", move.bytesTotal());
-            JsonFieldReader.write(json, "obstacle", move.obstacle());
+            JsonFields.write(json, "obstacle", move.obstacle());
         });
-        JsonFieldReader.writeObjects(json, "waiting", status.waiting(), waiting -> {
+        JsonFields.writeObjects(json, "waiting", status.waiting(), waiting -> {
             json.writeStringField("reason", waiting.reason());
             json.writeNumberField("moves", waiting.moves());
-            JsonFieldReader.write(json, waiting.example());
+            JsonFields.write(json, waiting.example());
         });
         PlanStatus.Transfer transfer = status.transfer();
         json.writeNumberField("bytes_settled", transfer.bytesSettled());
         json.writeNumberField("bytes_done", transfer.bytesDone());
         json.writeNumberField("bytes_total", transfer.bytesTotal());
         json.writeNumberField("bytes_per_second", transfer.bytesPerSecond());
-        JsonFieldReader.write(json, "seconds_left", transfer.secondsLeft());
-        JsonFieldReader.writeTexts(json, "notes", status.notes());
+        JsonFields.write(json, "seconds_left", transfer.secondsLeft());
+        JsonFields.writeTexts(json, "notes", status.notes());
         if (status.isStuck()) {
             json.writeBooleanField("stuck", true);
         }
         if (!status.awaited().isEmpty()) {
-            JsonFieldReader.write(json, "awaited", Replicas.of(status.awaited()));
+            JsonFields.write(json, "awaited", Replicas.of(status.awaited()));
         }
     }
 

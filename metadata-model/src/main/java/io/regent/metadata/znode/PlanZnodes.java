@@ -46,17 +46,17 @@ public final class PlanZnodes {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
             json.writeStringField("id", head.id());
-            JsonFieldReader.write(json, "origin", head.origin());
+            JsonFields.write(json, "origin", head.origin());
             json.writeNumberField("created", head.createdMs());
             json.writeNumberField("moves", head.moveCount());
-            JsonFieldReader.write(json, "emptied", Replicas.of(head.emptied()));
-            JsonFieldReader.write(json, "command", head.command());
-            JsonFieldReader.write(json, "bytes_per_second", head.bytesPerSecond());
+            JsonFields.write(json, "emptied", Replicas.of(head.emptied()));
+            JsonFields.write(json, "command", head.command());
+            JsonFields.write(json, "bytes_per_second", head.bytesPerSecond());
             json.writeNumberField("moves_per_broker", head.movesPerBroker());
             for (PlanHead.Risk risk : head.accepted()) {
                 json.writeBooleanField(fieldOf(risk), true);
             }
-            JsonFieldReader.write(json, "continues", head.continues());
+            JsonFields.write(json, "continues", head.continues());
         });
     }
 
@@ -97,13 +97,13 @@ public final class PlanZnodes {
     public static byte[] encodeChunk(List<Move> moves) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
-            JsonFieldReader.writeObjects(json, "moves", moves, move -> {
-                JsonFieldReader.write(json, move.partition());
+            JsonFields.writeObjects(json, "moves", moves, move -> {
+                JsonFields.write(json, move.partition());
                 if (move.topicId().isPresent()) {
                     json.writeStringField("topic_id", move.topicId().toString());
                 }
-                JsonFieldReader.write(json, "from", move.from());
-                JsonFieldReader.write(json, "to", move.to());
+                JsonFields.write(json, "from", move.from());
+                JsonFields.write(json, "to", move.to());
                 json.writeNumberField("bytes", move.bytes());
             });
         });

@@ -14,10 +14,10 @@ public final class PreferredElectionZnode {
     private PreferredElectionZnode() {}
 
     public static byte[] encode(Collection<PartitionId> partitions) {
-        return Json.object(json -> JsonFieldReader.writePartitions(json, partitions));
+        return Json.object(json -> JsonFields.writePartitions(json, partitions));
     }
 
     public static List<PartitionId> decode(byte[] data) throws BadZnodeException {
-        return Json.read(PATH, data, json -> new JsonFieldReader(PATH, json).onlyPartitions());
+        return Tree.read(PATH, data).partitions();
     }
 }

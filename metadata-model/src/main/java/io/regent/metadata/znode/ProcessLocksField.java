@@ -20,7 +20,7 @@ public final class ProcessLocksField {
     public static byte[] encode(RegistrationTag tag, Set<String> locks) {
         return Json.object(json -> {
             RegistrationTagZnode.writeFields(json, tag);
-            JsonFieldReader.writeTexts(json, NAME, new TreeSet<>(locks));
+            JsonFields.writeTexts(json, NAME, new TreeSet<>(locks));
         });
     }
 
@@ -28,7 +28,7 @@ public final class ProcessLocksField {
     public static byte[] encode(BrokerRegistration node, Set<String> locks) {
         return Json.object(json -> {
             BrokerZnode.writeFields(json, node);
-            JsonFieldReader.writeTexts(json, NAME, new TreeSet<>(locks));
+            JsonFields.writeTexts(json, NAME, new TreeSet<>(locks));
         });
     }
 
@@ -37,17 +37,6 @@ public final class ProcessLocksField {
         if (data == null || data.length == 0) {
             return Set.of();
         }
-        return Json.read(path, data, json -> {
-            JsonFieldReader fields = new JsonFieldReader(path, json);
-            Set<String> locks = Set.of();
-            while (fields.next()) {
-                if (fields.name().equals(NAME)) {
-                    locks = Set.copyOf(fields.list(fields::text));
-                } else {
-                    fields.skip();
-                }
-            }
-            return locks;
-        });
+        return Set.copyOf(Tree.read(path, data).optionalTexts(NAME));
     }
 }

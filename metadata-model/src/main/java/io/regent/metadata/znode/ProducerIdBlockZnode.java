@@ -1,7 +1,6 @@
 package io.regent.metadata.znode;
 
 import io.regent.metadata.ProducerIdBlock;
-import java.io.IOException;
 
 /** {@code /latest_producer_id_block}: the last allocated block of producer ids. */
 public final class ProducerIdBlockZnode {
@@ -29,24 +28,10 @@ public final class ProducerIdBlockZnode {
         if (data == null || data.length == 0) {
             return ProducerIdBlock.NONE;
         }
-        return Json.read(PATH, data, json -> block(new JsonFieldReader(PATH, json)));
-    }
-
-    private static ProducerIdBlock block(JsonFieldReader fields) throws IOException, BadZnodeException {
-        int brokerId = -1;
-        long first = -1;
-        long last = -1;
-        while (fields.next()) {
-            switch (fields.name()) {
-                case "broker" -> brokerId = fields.integer(0);
-                case "block_start" -> first = fields.numberInText();
-                case "block_end" -> last = fields.numberInText();
-                default -> fields.skip();
-            }
-        }
-        if (brokerId < 0) {
-            throw fields.missing("broker");
-        }
+        Tree tree = Tree.read(PATH, data);
+        int brokerId = tree.integer("broker");
+        long first = tree.numberInText("block_start");
+        long last = tree.numberInText("block_end");
         if (first < 0 || last < first) {
             throw new BadZnodeException(PATH, "it has an invalid block from " + first + " to " + last);
         }

@@ -48,20 +48,13 @@ public final class RegistrationTagZnode {
 
     /** Reads a tag. Empty for format 1, which has no data. */
     public static Optional<RegistrationTag> decode(String path, byte[] data) throws BadZnodeException {
-        return data == null || data.length == 0
-                ? Optional.empty()
-                : Optional.of(Json.read(path, data, json -> tag(new JsonFieldReader(path, json))));
-    }
-
-    private static RegistrationTag tag(JsonFieldReader fields) throws IOException, BadZnodeException {
-        long previousEpoch = RegistrationTag.UNCLEAN;
-        while (fields.next()) {
-            if (fields.name().equals("previous_epoch")) {
-                previousEpoch = fields.number(RegistrationTag.UNCLEAN, Long.MAX_VALUE);
-            } else {
-                fields.skip();
-            }
+        if (data == null || data.length == 0) {
+            return Optional.empty();
         }
-        return new RegistrationTag(previousEpoch);
+        Tree tree = Tree.read(path, data);
+        long previousEpoch = tree.has("previous_epoch")
+                ? tree.number("previous_epoch", RegistrationTag.UNCLEAN, Long.MAX_VALUE)
+                : RegistrationTag.UNCLEAN;
+        return Optional.of(new RegistrationTag(previousEpoch));
     }
 }

@@ -20,11 +20,11 @@ public final class RetirementZnode {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
             json.writeNumberField("features_version", report.featuresVersion());
-            JsonFieldReader.writeObjects(json, "retired", report.retired().entrySet(), partition -> {
+            JsonFields.writeObjects(json, "retired", report.retired().entrySet(), partition -> {
                 json.writeNumberField("partition", partition.getKey());
                 json.writeNumberField("leader_epoch", partition.getValue());
             });
-            JsonFieldReader.writeTexts(json, "groups_with_members", report.groupsWithMembers());
+            JsonFields.writeTexts(json, "groups_with_members", report.groupsWithMembers());
         });
     }
 

@@ -19,12 +19,12 @@ public final class ThrottlesZnode {
     public static byte[] encode(SortedMap<String, SortedMap<String, Throttle>> owned) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
-            JsonFieldReader.writeObjects(json, "configs", owned.entrySet(), config -> {
+            JsonFields.writeObjects(json, "configs", owned.entrySet(), config -> {
                 json.writeStringField("path", config.getKey());
-                JsonFieldReader.writeObjects(json, "keys", config.getValue().entrySet(), key -> {
+                JsonFields.writeObjects(json, "keys", config.getValue().entrySet(), key -> {
                     json.writeStringField("key", key.getKey());
                     json.writeStringField("value", key.getValue().value());
-                    JsonFieldReader.write(json, "replaced", key.getValue().replaced());
+                    JsonFields.write(json, "replaced", key.getValue().replaced());
                 });
             });
         });

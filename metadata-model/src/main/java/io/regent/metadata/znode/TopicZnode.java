@@ -76,7 +76,7 @@ public final class TopicZnode {
         for (int partition = 0; partition < assignments.length; partition++) {
             Replicas replicas = which.apply(assignments[partition].stored());
             if (!replicas.isEmpty()) {
-                JsonFieldReader.write(json, Integer.toString(partition), replicas);
+                JsonFields.write(json, Integer.toString(partition), replicas);
             }
         }
         json.writeEndObject();
@@ -88,7 +88,7 @@ public final class TopicZnode {
             return usual;
         }
         String path = path(topic);
-        return Json.read(path, data, json -> content(path, new JsonFieldReader(path, json)));
+        return content(path, Tree.read(path, data));
     }
 
     /**
@@ -160,23 +160,11 @@ public final class TopicZnode {
         return all;
     }
 
-    private static Content content(String path, JsonFieldReader fields) throws IOException, BadZnodeException {
-        TopicId id = TopicId.NONE;
-        SortedMap<Integer, Replicas> replicas = null;
-        Map<Integer, Replicas> adding = Map.of();
-        Map<Integer, Replicas> removing = Map.of();
-        while (fields.next()) {
-            switch (fields.name()) {
-                case "topic_id" -> id = topicId(fields);
-                case "partitions" -> replicas = byPartition(fields);
-                case "adding_replicas" -> adding = byPartition(fields);
-                case "removing_replicas" -> removing = byPartition(fields);
-                default -> fields.skip();
-            }
-        }
-        if (replicas == null) {
-            throw fields.missing("partitions");
-        }
+    private static Content content(String path, Tree tree) throws BadZnodeException {
+        TopicId id = tree.has("topic_id") ? tree.parsed("topic_id", TopicId::parse) : TopicId.NONE;
+        SortedMap<Integer, Replicas> replicas = byPartition(tree.object("partitions"));
+        Map<Integer, Replicas> adding = byPartition(tree.optionalObject("adding_replicas"));
+        Map<Integer, Replicas> removing = byPartition(tree.optionalObject("removing_replicas"));
         Assignment[] assignments = new Assignment[replicas.isEmpty() ? 0 : replicas.lastKey() + 1];
         for (int partition = 0; partition < assignments.length; partition++) {
             assignments[partition] = assignment(
@@ -207,34 +195,23 @@ public final class TopicZnode {
         return Assignment.of(replicas, adding, removing);
     }
 
-    private static TopicId topicId(JsonFieldReader fields) throws IOException, BadZnodeException {
-        String text = fields.text();
-        try {
-            return TopicId.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw fields.bad("is '" + text + "', which is not a topic id");
-        }
-    }
-
-    private static SortedMap<Integer, Replicas> byPartition(JsonFieldReader fields)
-            throws IOException, BadZnodeException {
+    private static SortedMap<Integer, Replicas> byPartition(Tree partitions) throws BadZnodeException {
         SortedMap<Integer, Replicas> byPartition = new TreeMap<>();
-        JsonFieldReader partitions = fields.object();
-        while (partitions.next()) {
-            byPartition.put(partitionNumber(partitions), partitions.replicas());
+        for (String name : partitions.names()) {
+            byPartition.put(partitionNumber(partitions, name), partitions.replicasOrNone(name));
         }
         return byPartition;
     }
 
-    private static int partitionNumber(JsonFieldReader partitions) throws BadZnodeException {
+    private static int partitionNumber(Tree partitions, String name) throws BadZnodeException {
         try {
-            int number = Integer.parseInt(partitions.name());
+            int number = Integer.parseInt(name);
             if (number >= 0 && number < MAX_PARTITIONS) {
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw partitions.bad("is not a partition number");
+            throw partitions.bad(name, "is not a partition number");
         }
-        throw partitions.bad("is not a partition number between 0 and " + (MAX_PARTITIONS - 1));
+        throw partitions.bad(name, "is not a partition number between 0 and " + (MAX_PARTITIONS - 1));
     }
 }

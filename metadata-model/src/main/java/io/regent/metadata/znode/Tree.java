@@ -1,24 +1,29 @@
 package io.regent.metadata.znode;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * A parsed JSON object whose fields are read by name, each with a check of its type and an error that names it. For
- * znodes that are read rarely; {@link JsonFieldReader} is faster. Immutable.
+ * A parsed JSON object whose fields are read by name, each with a check of its type and an error that names it. Fields
+ * that nobody asks for may hold anything. Immutable.
  */
 final class Tree {
     private final String path;
@@ -29,9 +34,30 @@ final class Tree {
         this.values = values;
     }
 
+    /** @throws BadZnodeException when the data is anything but one JSON object */
+    static Tree read(String path, byte[] data) throws BadZnodeException {
+        if (data == null || data.length == 0) {
+            throw new BadZnodeException(path, "it has no data");
+        }
+        try (JsonParser json = Json.FACTORY.createParser(data)) {
+            if (json.nextToken() != JsonToken.START_OBJECT) {
+                throw new BadZnodeException(path, "it is not a JSON object");
+            }
+            Tree tree = parseObject(path, json);
+            if (json.nextToken() != null) {
+                throw new BadZnodeException(path, "there is trailing data after the JSON value");
+            }
+            return tree;
+        } catch (JsonProcessingException e) {
+            throw new BadZnodeException(path, "it is not valid JSON: " + e.getOriginalMessage());
+        } catch (IOException e) {
+            throw new BadZnodeException(path, "it is not valid UTF-8: " + e.getMessage());
+        }
+    }
+
     /** @throws BadZnodeException also if the field {@code version} is another one */
     static Tree read(String path, byte[] data, int version) throws BadZnodeException {
-        Tree tree = Json.read(path, data, json -> parseObject(path, json));
+        Tree tree = read(path, data);
         if (tree.integer("version") != version) {
             throw new BadZnodeException(
                     path, "it has format " + tree.integer("version") + ", and this node knows only " + version);
@@ -39,16 +65,17 @@ final class Tree {
         return tree;
     }
 
-    private static Tree parseObject(String path, JsonParser json) throws IOException, BadZnodeException {
-        JsonFieldReader fields = new JsonFieldReader(path, json);
-        Map<String, Object> values = new HashMap<>();
-        while (fields.next()) {
-            values.put(fields.name(), parseValue(path, json));
+    private static Tree parseObject(String path, JsonParser json) throws IOException {
+        Map<String, Object> values = new LinkedHashMap<>();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            json.nextToken();
+            values.put(name, parseValue(path, json));
         }
         return new Tree(path, values);
     }
 
-    private static Object parseValue(String path, JsonParser json) throws IOException, BadZnodeException {
+    private static Object parseValue(String path, JsonParser json) throws IOException {
         return switch (json.currentToken()) {
             case START_OBJECT -> parseObject(path, json);
             case START_ARRAY -> {
@@ -59,9 +86,20 @@ final class Tree {
                 yield elements;
             }
             case VALUE_STRING -> json.getText();
-            case VALUE_NUMBER_INT -> json.getLongValue();
+            case VALUE_NUMBER_INT -> json.getNumberValue();
             default -> json.currentToken();
         };
+    }
+
+    Tree withoutNulls() {
+        Map<String, Object> present = new LinkedHashMap<>(values);
+        present.values().removeIf(JsonToken.VALUE_NULL::equals);
+        return new Tree(path, present);
+    }
+
+    /** The names of the fields, in their written order. */
+    List<String> names() {
+        return List.copyOf(values.keySet());
     }
 
     boolean has(String name) {
@@ -78,7 +116,18 @@ final class Tree {
 
     /** Not negative. */
     long number(String name) throws BadZnodeException {
-        return number(name, values.get(name), Long.MAX_VALUE);
+        return number(name, 0, Long.MAX_VALUE);
+    }
+
+    long number(String name, long lowest, long highest) throws BadZnodeException {
+        return inRange(name, values.get(name), lowest, highest);
+    }
+
+    /** An integer that may be written as a JSON string, as Kafka does with long ones. */
+    long numberInText(String name) throws BadZnodeException {
+        return values.get(name) instanceof String
+                ? parsed(name, Long::parseLong)
+                : number(name, Long.MIN_VALUE, Long.MAX_VALUE);
     }
 
     OptionalLong optionalNumber(String name) throws BadZnodeException {
@@ -87,7 +136,15 @@ final class Tree {
 
     /** Not negative. */
     int integer(String name) throws BadZnodeException {
-        return (int) number(name, values.get(name), Integer.MAX_VALUE);
+        return integer(name, 0);
+    }
+
+    int integer(String name, int lowest) throws BadZnodeException {
+        return (int) number(name, lowest, Integer.MAX_VALUE);
+    }
+
+    OptionalInt optionalInteger(String name, int lowest) throws BadZnodeException {
+        return has(name) ? OptionalInt.of(integer(name, lowest)) : OptionalInt.empty();
     }
 
     /** The constant whose name is the field's text in upper case. */
@@ -109,29 +166,61 @@ final class Tree {
         return new PartitionId(text("topic"), integer("partition"));
     }
 
+    /** The field {@code partitions}: an array of objects that name a topic and a partition. */
+    List<PartitionId> partitions() throws BadZnodeException {
+        List<PartitionId> partitions = new ArrayList<>();
+        for (Tree each : objects("partitions")) {
+            partitions.add(each.partition());
+        }
+        return partitions;
+    }
+
     /** Not empty, and without duplicates. */
     Replicas replicas(String name) throws BadZnodeException {
-        Replicas replicas = Replicas.of(integers(name));
-        if (replicas.isEmpty() || replicas.hasDuplicates()) {
-            throw bad(name, "is empty or names a broker twice: " + replicas);
+        Replicas replicas = replicasOrNone(name);
+        if (replicas.isEmpty()) {
+            throw bad(name, "is empty");
+        }
+        return replicas;
+    }
+
+    /** Without duplicates. */
+    Replicas replicasOrNone(String name) throws BadZnodeException {
+        Replicas replicas = Replicas.of(integers(name, 0));
+        if (replicas.hasDuplicates()) {
+            throw bad(name, "names a broker twice: " + replicas);
         }
         return replicas;
     }
 
     SortedSet<Integer> ids(String name) throws BadZnodeException {
-        return new TreeSet<>(integers(name));
+        return new TreeSet<>(integers(name, 0));
     }
 
-    private List<Integer> integers(String name) throws BadZnodeException {
+    List<Integer> integers(String name, int lowest) throws BadZnodeException {
         List<Integer> integers = new ArrayList<>();
-        for (Long each : list(Long.class, name, "an array of integers")) {
-            integers.add((int) number(name, each, Integer.MAX_VALUE));
+        for (Object each : list(Object.class, name, "an array of integers")) {
+            integers.add((int) inRange(name, each, lowest, Integer.MAX_VALUE));
         }
         return integers;
     }
 
     List<String> texts(String name) throws BadZnodeException {
         return list(String.class, name, "an array of strings");
+    }
+
+    /** Empty if the field is missing. */
+    List<String> optionalTexts(String name) throws BadZnodeException {
+        return has(name) ? texts(name) : List.of();
+    }
+
+    /** All fields, which must be strings. */
+    SortedMap<String, String> asTexts() throws BadZnodeException {
+        SortedMap<String, String> texts = new TreeMap<>();
+        for (String name : values.keySet()) {
+            texts.put(name, text(name));
+        }
+        return texts;
     }
 
     boolean flag(String name) throws BadZnodeException {
@@ -147,7 +236,12 @@ final class Tree {
     }
 
     Tree object(String name) throws BadZnodeException {
-        return as(Tree.class, name, values.get(name), "an object");
+        return as(Tree.class, name, values.get(name), "a JSON object");
+    }
+
+    /** An object without fields if the field is missing. */
+    Tree optionalObject(String name) throws BadZnodeException {
+        return has(name) ? object(name) : new Tree(path, Map.of());
     }
 
     List<Tree> objects(String name) throws BadZnodeException {
@@ -163,10 +257,10 @@ final class Tree {
         return list;
     }
 
-    private long number(String name, Object value, long highest) throws BadZnodeException {
-        long number = as(Long.class, name, value, "an integer");
-        if (number < 0 || number > highest) {
-            throw bad(name, "is " + number + ", which is not between 0 and " + highest);
+    private long inRange(String name, Object value, long lowest, long highest) throws BadZnodeException {
+        long number = as(Number.class, name, value, "an integer").longValue();
+        if (value instanceof BigInteger || number < lowest || number > highest) {
+            throw bad(name, "is " + value + ", which is not between " + lowest + " and " + highest);
         }
         return number;
     }

@@ -10,10 +10,7 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/**
- * {@link PlainJson} and {@link JsonFieldReader} must read the same. A space before the data selects
- * {@link JsonFieldReader}.
- */
+/** {@link PlainJson} and {@link Tree} must read the same. A space before the data selects {@link Tree}. */
 class PlainJsonTest {
 
     private static final int TRIES = 50_000;

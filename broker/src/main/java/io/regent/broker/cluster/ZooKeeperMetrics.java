@@ -1,34 +1,28 @@
 package io.regent.broker.cluster;
 
 import com.yammer.metrics.core.Meter;
+import io.regent.broker.metrics.MetricGroup;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.ZooKeeperSession;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.server.metrics.KafkaMetricsGroup;
+import java.util.Map;
 
 /** The beans of a node's ZooKeeper session, under Kafka's names. Thread-safe. */
 final class ZooKeeperMetrics implements ZkSession.Listener, AutoCloseable {
-    private static final String STATE = "SessionState";
-    private static final String CONNECTS = "ZooKeeperSyncConnectsPerSec";
-    private static final String DISCONNECTS = "ZooKeeperDisconnectsPerSec";
-    private static final String EXPIRES = "ZooKeeperExpiresPerSec";
-    private static final String LATENCY = "ZooKeeperRequestLatencyMs";
 
-    private final KafkaMetricsGroup events = new KafkaMetricsGroup("kafka.server", "SessionExpireListener");
-    private final KafkaMetricsGroup client = new KafkaMetricsGroup("kafka.server", "ZooKeeperClientMetrics");
-    private final Meter connects = events.newMeter(CONNECTS, "syncconnects", TimeUnit.SECONDS);
-    private final Meter disconnects = events.newMeter(DISCONNECTS, "disconnects", TimeUnit.SECONDS);
-    private final Meter expires = events.newMeter(EXPIRES, "expires", TimeUnit.SECONDS);
+    private final MetricGroup events = new MetricGroup("kafka.server", "SessionExpireListener");
+    private final MetricGroup client = new MetricGroup("kafka.server", "ZooKeeperClientMetrics");
+    private final Meter connects = events.meter("ZooKeeperSyncConnectsPerSec", "syncconnects", Map.of());
+    private final Meter disconnects = events.meter("ZooKeeperDisconnectsPerSec", "disconnects", Map.of());
+    private final Meter expires = events.meter("ZooKeeperExpiresPerSec", "expires", Map.of());
     private final ZooKeeperSession session;
 
     /** @param session a session that has already connected once */
     ZooKeeperMetrics(ZooKeeperSession session) {
         this.session = session;
         connects.mark();
-        events.newGauge(STATE, () -> session.state().name());
-        session.timeCalls(client.newHistogram(LATENCY)::update);
+        events.gauge("SessionState", () -> session.state().name());
+        session.timeCalls(client.histogram("ZooKeeperRequestLatencyMs", Map.of())::update);
         session.addListener(this);
     }
 
@@ -55,7 +49,7 @@ final class ZooKeeperMetrics implements ZkSession.Listener, AutoCloseable {
     @Override
     public void close() {
         session.removeListener(this);
-        List.of(STATE, CONNECTS, DISCONNECTS, EXPIRES).forEach(events::removeMetric);
-        client.removeMetric(LATENCY);
+        events.close();
+        client.close();
     }
 }

@@ -1,7 +1,6 @@
 /**
- * This package provides meters and histograms that are cheap enough to update on every request. Reporters see them as
- * Yammer metrics.
+ * This package registers metrics, and limits how often a warning is logged.
  *
- * <p>Begin with {@code CheapMetrics}.
+ * <p>Begin with {@code MetricGroup}.
  */
 package io.regent.broker.metrics;

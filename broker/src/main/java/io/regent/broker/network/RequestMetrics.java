@@ -2,7 +2,7 @@ package io.regent.broker.network;
 
 import com.yammer.metrics.core.Histogram;
 import com.yammer.metrics.core.Meter;
-import io.regent.broker.metrics.CheapMetrics;
+import io.regent.broker.metrics.MetricGroup;
 import io.regent.broker.protocol.Kafka4Api;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.FetchRequest;
-import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
 /**
  * Counts and times requests under Kafka's metric names, {@code kafka.network:type=RequestMetrics,...}.
@@ -23,11 +22,9 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 final class RequestMetrics implements AutoCloseable {
     private static final String RATE = "RequestsPerSec";
     private static final String ERRORS = "ErrorsPerSec";
-    private static final String QUEUE_SIZE = "RequestQueueSize";
-    private static final String RESPONSE_QUEUE_SIZE = "ResponseQueueSize";
 
-    private final CheapMetrics metrics = new CheapMetrics("kafka.network", "RequestMetrics");
-    private final KafkaMetricsGroup channel = new KafkaMetricsGroup("kafka.network", "RequestChannel");
+    private final MetricGroup metrics = new MetricGroup("kafka.network", "RequestMetrics");
+    private final MetricGroup channel = new MetricGroup("kafka.network", "RequestChannel");
 
     /** By the id of the api key. */
     private final Kind[] kinds = new Kind
@@ -56,8 +53,8 @@ final class RequestMetrics implements AutoCloseable {
     }
 
     void registerQueueSizes(Dispatchers dispatchers, OpenConnections connections) {
-        channel.newGauge(RESPONSE_QUEUE_SIZE, connections::queuedResponses);
-        channel.newGauge(QUEUE_SIZE, dispatchers::queued);
+        channel.gauge("ResponseQueueSize", connections::queuedResponses);
+        channel.gauge("RequestQueueSize", dispatchers::queued);
     }
 
     /** Records the times of a request whose response, if there is one, has been written to the socket. */
@@ -108,7 +105,7 @@ final class RequestMetrics implements AutoCloseable {
 
     /**
      * The metrics of one name of requests. Threads that miss one at the same time get the same from
-     * {@link CheapMetrics}.
+     * {@link MetricGroup}.
      */
     private final class Kind {
         private final String name;
@@ -210,7 +207,6 @@ final class RequestMetrics implements AutoCloseable {
     @Override
     public void close() {
         metrics.close();
-        channel.removeMetric(QUEUE_SIZE);
-        channel.removeMetric(RESPONSE_QUEUE_SIZE);
+        channel.close();
     }
 }

@@ -1,7 +1,7 @@
 package io.regent.broker.replica;
 
 import com.yammer.metrics.core.Meter;
-import io.regent.broker.metrics.CheapMetrics;
+import io.regent.broker.metrics.MetricGroup;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,7 +71,7 @@ public final class TopicTraffic implements LogValidator.MetricsRecorder, AutoClo
         }
     }
 
-    private final CheapMetrics metrics = new CheapMetrics("kafka.server", "BrokerTopicMetrics");
+    private final MetricGroup metrics = new MetricGroup("kafka.server", "BrokerTopicMetrics");
     private final Meters allTopics = new Meters(Map.of());
     private final Map<String, Meters> topics = new ConcurrentHashMap<>();
 

@@ -1,23 +1,20 @@
 package io.regent.broker.cluster.insight;
 
+import io.regent.broker.metrics.MetricGroup;
 import io.regent.metadata.HealingReport;
 import io.regent.metadata.HealingReport.Estimate;
 import io.regent.metadata.HealingReport.Verdict;
 import io.regent.metadata.PlanStatus;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
-import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
 /**
  * The gauges of the plan, the marks and healing. All nodes show the same values, and NaN until they are known.
  * Thread-safe.
  */
 public final class OperationsMetrics implements AutoCloseable {
-    private final KafkaMetricsGroup group = new KafkaMetricsGroup("kafka.controller", "Operations");
-    private final List<String> names = new CopyOnWriteArrayList<>();
+    private final MetricGroup group = new MetricGroup("kafka.controller", "Operations");
     private final Supplier<Optional<OperationsState>> state;
 
     public OperationsMetrics(OperationsMirror mirror) {
@@ -80,17 +77,16 @@ public final class OperationsMetrics implements AutoCloseable {
     }
 
     private void gauge(String name, ToDoubleFunction<OperationsState> value) {
-        group.newGauge(
+        group.gauge(
                 name,
                 () -> state.get()
                         .filter(now -> now.unreadable().isEmpty())
                         .map(value::applyAsDouble)
                         .orElse(Double.NaN));
-        names.add(name);
     }
 
     @Override
     public void close() {
-        names.forEach(group::removeMetric);
+        group.close();
     }
 }

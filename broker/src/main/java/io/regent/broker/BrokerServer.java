@@ -1,5 +1,6 @@
 package io.regent.broker;
 
+import io.regent.broker.assembly.BrokerAssembly;
 import io.regent.broker.lifecycle.RunningNode;
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.metadata.BrokerMetadata;
@@ -110,9 +111,8 @@ public final class BrokerServer {
             BrokerConfig config, EssentialThreads threads, CompletableFuture<String> cannotContinue) {
         ShutdownStack parts = new ShutdownStack();
         try {
-            NodeStarter starter = NodeStarter.find();
             CompletableFuture<RunningNode> running = new CompletableFuture<>();
-            threads.runInside(() -> running.complete(starter.start(config, parts, cannotContinue::complete)));
+            threads.runInside(() -> running.complete(BrokerAssembly.start(config, parts, cannotContinue::complete)));
             if (cannotContinue.isDone()) {
                 throw new StartupException(cannotContinue.join());
             }

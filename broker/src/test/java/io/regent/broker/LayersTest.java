@@ -1,5 +1,7 @@
 package io.regent.broker;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -69,8 +71,13 @@ class LayersTest {
                         "io.regent.broker.cluster.feature",
                         "io.regent.broker.cluster.controller",
                         "io.regent.broker.assembly")
-                .check(classes);
+                .check(classes.that(not(equivalentTo(BrokerServer.class))));
     }
+
+    /** It stands above all packages, but its promised name keeps it beside the configuration that they use. */
+    @ArchTest
+    static final ArchRule NO_PART_KNOWS_THE_SERVER =
+            noClasses().should().dependOnClassesThat(equivalentTo(BrokerServer.class));
 
     @ArchTest
     static final ArchRule ONLY_THE_WIRING_KNOWS_ZOOKEEPER_AND_THE_LINKS = noClasses()

@@ -1,7 +1,6 @@
 package io.regent.broker.assembly;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.broker.NodeStarter;
 import io.regent.broker.RegentConfigs;
 import io.regent.broker.api.BrokerApis;
 import io.regent.broker.api.config.LogbackLoggers;
@@ -121,14 +120,6 @@ import org.apache.kafka.server.util.KafkaScheduler;
  * that a failed start stops everything again.
  */
 public final class BrokerAssembly {
-    /** The service by which {@code BrokerServer} reaches this class. */
-    public static final class Starter implements NodeStarter {
-        @Override
-        public RunningNode start(BrokerConfig config, ShutdownStack parts, Consumer<String> fail) {
-            LogbackLoggers.warnOfMovedLoggers();
-            return new BrokerAssembly(config, parts, fail).start();
-        }
-    }
 
     private record Storage(KafkaScheduler scheduler, TopicTraffic traffic, LogManager logs) {
         boolean isStalled() {
@@ -184,6 +175,17 @@ public final class BrokerAssembly {
         this.parts = parts;
         this.fail = fail;
         this.metadata = config.hasBrokerRole() ? new MetadataCache() : MetadataCache.ofControllerOnlyNode();
+    }
+
+    /**
+     * Returns when the node is registered and handles requests.
+     *
+     * @param parts gets each part as soon as it must be closed, also if the start fails later
+     * @param fail is called with the reason, on any thread, when the node cannot continue
+     */
+    public static RunningNode start(BrokerConfig config, ShutdownStack parts, Consumer<String> fail) {
+        LogbackLoggers.warnOfMovedLoggers();
+        return new BrokerAssembly(config, parts, fail).start();
     }
 
     /** Starts everything. Returns when the broker is registered and handles requests. */

@@ -34,11 +34,6 @@ public final class ClusterDelta {
         this.partitions = PartitionSet.copyOf(partitions);
     }
 
-    /** The delta of a step that changed nothing. */
-    public static ClusterDelta nothing(ClusterImage image) {
-        return new ClusterDelta(image, image, Collections.emptySortedSet(), Collections.emptySortedMap());
-    }
-
     /** The image before the step. */
     public ClusterImage before() {
         return before;

@@ -69,10 +69,6 @@ public record HealingReport(
             int replicas,
             Verdict verdict,
             boolean isDirectory) {
-        /** A broker that is dead as a whole. */
-        public DeadBroker(long epoch, long sinceMs, long delayFromMs, long dueMs, int replicas, Verdict verdict) {
-            this(epoch, sinceMs, delayFromMs, dueMs, replicas, verdict, false);
-        }
 
         public DeadBroker with(Verdict next) {
             return new DeadBroker(epoch, sinceMs, delayFromMs, dueMs, replicas, next, isDirectory);

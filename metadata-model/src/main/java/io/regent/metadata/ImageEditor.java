@@ -135,11 +135,6 @@ public final class ImageEditor {
         return this;
     }
 
-    /** Replaces the set of suspected brokers by some that have no registration. */
-    public ImageEditor setSuspected(Set<Integer> brokerIds) {
-        return setSuspected(brokerIds, List.of());
-    }
-
     /** Replaces the set of {@link ClusterImage#unreachable} brokers. */
     public ImageEditor setUnreachable(Set<Integer> brokerIds) {
         knowledge = knowledge.withUnreachable(HashTreePSet.from(brokerIds));

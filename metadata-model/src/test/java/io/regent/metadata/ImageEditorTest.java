@@ -68,8 +68,10 @@ class ImageEditorTest {
 
     @Test
     void imagesShareTheirListOfBrokersUntilABrokerChanges() {
-        ClusterImage next =
-                image.edit().removeTopic("logs").setSuspected(Set.of(9)).image();
+        ClusterImage next = image.edit()
+                .removeTopic("logs")
+                .setSuspected(Set.of(9), List.of())
+                .image();
 
         assertThat(next.brokersInMetadata()).isSameAs(image.brokersInMetadata());
         assertThat(next.edit().removeBroker(2).image().brokersInMetadata()).containsOnlyKeys(1, 3);

@@ -20,11 +20,6 @@ public record MetadataGroupContext(
         MetadataCache metadata, UnannouncedTopics unannounced, Optional<Authorizer> authorizer)
         implements GroupContext {
 
-    /** The context of a broker without an authorizer, which expects no topics besides those in the cache. */
-    public static GroupContext of(MetadataCache metadata) {
-        return new MetadataGroupContext(metadata, new UnannouncedTopics(metadata, List.of()), Optional.empty());
-    }
-
     @Override
     public TopicSnapshot topics() {
         return new SnapshotView(metadata.current());

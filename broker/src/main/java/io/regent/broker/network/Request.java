@@ -176,10 +176,6 @@ public final class Request {
         return responder.executor();
     }
 
-    public boolean isCompleted() {
-        return completed.get();
-    }
-
     /** Sends the response after those of all earlier requests of this connection. */
     public void reply(AbstractResponse response) {
         claim();

@@ -13,6 +13,7 @@ import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.Request;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.control.TestBroker;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -104,7 +106,8 @@ final class TransactionalBroker implements AutoCloseable {
                 standby,
                 metrics,
                 new MetricsRegistry(),
-                MetadataGroupContext.of(new MetadataCache()));
+                new MetadataGroupContext(
+                        new MetadataCache(), new UnannouncedTopics(new MetadataCache(), List.of()), Optional.empty()));
         groups.start(() -> 1);
         transactions = new TransactionService(
                 config,

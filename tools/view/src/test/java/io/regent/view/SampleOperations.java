@@ -52,7 +52,9 @@ final class SampleOperations {
                 1,
                 nowMs,
                 new TreeMap<>(Map.of(
-                        2, new HealingReport.DeadBroker(7, diedMs, diedMs, nowMs, 12, HealingReport.Verdict.DISABLED))),
+                        2,
+                        new HealingReport.DeadBroker(
+                                7, diedMs, diedMs, nowMs, 12, HealingReport.Verdict.DISABLED, false))),
                 Optional.of(new HealingReport.Estimate(
                         new TreeSet<>(Set.of(2)),
                         12,

@@ -94,11 +94,6 @@ public final class Controller {
         this.plans = new PlanExecutor(settings, term);
     }
 
-    /** The term whose controller epoch the decisions carry. */
-    public Term term() {
-        return term;
-    }
-
     /** Applies what happened, then decides what follows from it. */
     public Decision step(ClusterImage now, Event event) {
         return switch (event) {

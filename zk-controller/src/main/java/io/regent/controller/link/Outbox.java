@@ -290,12 +290,11 @@ final class Outbox {
         metadataSinceQuiet = 0;
     }
 
-    /** Removes and returns the next batch; empty if nothing may be sent now. */
-    Optional<Batch> next() {
-        return next(false);
-    }
-
-    /** @param withoutMetadata whether to hold back metadata that no LeaderAndIsr needs */
+    /**
+     * Removes and returns the next batch; empty if nothing may be sent now.
+     *
+     * @param withoutMetadata whether to hold back metadata that no LeaderAndIsr needs
+     */
     Optional<Batch> next(boolean withoutMetadata) {
         if (isEmpty()) {
             return Optional.empty();

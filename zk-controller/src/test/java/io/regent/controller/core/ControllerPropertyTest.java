@@ -300,8 +300,8 @@ class ControllerPropertyTest {
             }
             int id = 1 + what.other() % BROKERS;
             image.broker(id)
-                    .ifPresent(broker ->
-                            step(new Event.StopReplicaResponseReceived(id, broker.epoch(), PartitionSet.ofAll(image))));
+                    .ifPresent(broker -> step(new Event.StopReplicaResponseReceived(
+                            id, broker.epoch(), PartitionSet.ofAll(image), PartitionSet.EMPTY)));
             step(new Event.DeletionsObserved(zooKeeper.markers()));
         }
 
@@ -380,7 +380,11 @@ class ControllerPropertyTest {
             });
             image.broker(id)
                     .ifPresent(broker -> step(new Event.LeaderAndIsrResponseReceived(
-                            id, broker.epoch(), all.minus(PartitionSet.of(failed)), PartitionSet.of(failed))));
+                            id,
+                            broker.epoch(),
+                            all.minus(PartitionSet.of(failed)),
+                            PartitionSet.of(failed),
+                            PartitionSet.EMPTY)));
         }
 
         /** A Regent broker that has crashed leads an existing partition only after a comparison of logs. */

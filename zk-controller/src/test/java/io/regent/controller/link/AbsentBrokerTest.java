@@ -38,8 +38,10 @@ class AbsentBrokerTest {
     private static final BrokerRegistration AGAIN = BROKER.withEpoch(202);
     private static final LinkEvent ALL_ANSWERED = new LinkEvent.AllAcknowledged(5);
     private static final ClusterImage LIVE = image(List.of(BROKER), topic("a", 1, 3));
-    private static final ClusterImage SUSPECTED =
-            image(List.of(), topic("a", 1, 4)).edit().setSuspected(Set.of(1)).image();
+    private static final ClusterImage SUSPECTED = image(List.of(), topic("a", 1, 4))
+            .edit()
+            .setSuspected(Set.of(1), List.of())
+            .image();
 
     private final FakeTransport network = new FakeTransport();
     private final List<LinkEvent> events = new ArrayList<>();

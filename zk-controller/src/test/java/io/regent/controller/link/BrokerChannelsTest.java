@@ -145,7 +145,9 @@ class BrokerChannelsTest {
         assertThat(metadata.offlineReplicas()).containsExactly(2);
         assertThat(events)
                 .contains(new LinkEvent.ResponseReceived(
-                        5, new Event.LeaderAndIsrResponseReceived(1, EPOCH, PartitionSet.of(A0), PartitionSet.EMPTY)));
+                        5,
+                        new Event.LeaderAndIsrResponseReceived(
+                                1, EPOCH, PartitionSet.of(A0), PartitionSet.EMPTY, PartitionSet.EMPTY)));
     }
 
     @Test
@@ -217,9 +219,11 @@ class BrokerChannelsTest {
                         new LinkEvent.ResponseReceived(
                                 5,
                                 new Event.LeaderAndIsrResponseReceived(
-                                        1, EPOCH, PartitionSet.EMPTY, PartitionSet.of(A0))),
+                                        1, EPOCH, PartitionSet.EMPTY, PartitionSet.of(A0), PartitionSet.EMPTY)),
                         new LinkEvent.ResponseReceived(
-                                5, new Event.StopReplicaResponseReceived(1, EPOCH, PartitionSet.of(doomed))));
+                                5,
+                                new Event.StopReplicaResponseReceived(
+                                        1, EPOCH, PartitionSet.of(doomed), PartitionSet.EMPTY)));
         assertThat(broker.all(StopReplicaRequest.class).get(0).partitionStates().values())
                 .allMatch(state -> state.deletePartition() && state.leaderEpoch() == -2);
     }

@@ -106,8 +106,9 @@ class OldBrokersTest {
                         "LEADER_AND_ISR " + leaderAndIsr,
                         "UPDATE_METADATA " + updateMetadata,
                         "STOP_REPLICA " + stopReplica);
-        assertReported(new Event.LeaderAndIsrResponseReceived(1, EPOCH, PartitionSet.of(A0), PartitionSet.EMPTY));
-        assertReported(new Event.StopReplicaResponseReceived(1, EPOCH, PartitionSet.of(B0)));
+        assertReported(new Event.LeaderAndIsrResponseReceived(
+                1, EPOCH, PartitionSet.of(A0), PartitionSet.EMPTY, PartitionSet.EMPTY));
+        assertReported(new Event.StopReplicaResponseReceived(1, EPOCH, PartitionSet.of(B0), PartitionSet.EMPTY));
     }
 
     @ParameterizedTest
@@ -127,7 +128,7 @@ class OldBrokersTest {
         assertThat(received())
                 .containsOnlyOnce("LEADER_AND_ISR 4")
                 .containsOnly("LEADER_AND_ISR 4", "UPDATE_METADATA 8");
-        assertReported(new Event.LeaderAndIsrResponseReceived(1, EPOCH, PartitionSet.EMPTY, ALL));
+        assertReported(new Event.LeaderAndIsrResponseReceived(1, EPOCH, PartitionSet.EMPTY, ALL, PartitionSet.EMPTY));
     }
 
     @Test
@@ -143,7 +144,8 @@ class OldBrokersTest {
         assertThat(broker.all(StopReplicaRequest.class))
                 .extracting(StopReplicaRequest::data)
                 .containsExactly(stopsOf(false, B0), stopsOf(true, A0, C0));
-        assertReported(new Event.StopReplicaResponseReceived(1, EPOCH, PartitionSet.of(List.of(A0, C0))));
+        assertReported(
+                new Event.StopReplicaResponseReceived(1, EPOCH, PartitionSet.of(List.of(A0, C0)), PartitionSet.EMPTY));
     }
 
     private static StopReplicaRequestData stopsOf(boolean delete, PartitionId... partitions) {
@@ -173,7 +175,7 @@ class OldBrokersTest {
         deliver(ALL);
 
         assertThat(broker.all(LeaderAndIsrRequest.class)).hasSize(3);
-        assertReported(new Event.LeaderAndIsrResponseReceived(1, EPOCH, ALL, PartitionSet.EMPTY));
+        assertReported(new Event.LeaderAndIsrResponseReceived(1, EPOCH, ALL, PartitionSet.EMPTY, PartitionSet.EMPTY));
     }
 
     @Test

@@ -56,7 +56,7 @@ class OutboxTest {
     }
 
     private void drain() {
-        for (Optional<Outbox.Batch> batch = outbox.next(); batch.isPresent(); batch = outbox.next()) {
+        for (Optional<Outbox.Batch> batch = outbox.next(false); batch.isPresent(); batch = outbox.next(false)) {
             if (batch.get() instanceof Outbox.Batch.LeaderAndIsr orders) {
                 served.addAll(served(orders.topics()));
             } else if (batch.get() instanceof Outbox.Batch.StopReplicas orders) {
@@ -71,7 +71,7 @@ class OutboxTest {
     }
 
     private <T extends Outbox.Batch> T next(Class<T> type) {
-        return type.cast(outbox.next().orElseThrow());
+        return type.cast(outbox.next(false).orElseThrow());
     }
 
     /** Past the first UpdateMetadata, which says who rules. */
@@ -87,7 +87,7 @@ class OutboxTest {
         assertThat(next(Outbox.Batch.UpdateMetadata.class).topics()).isEmpty();
         assertThat(served(next(Outbox.Batch.LeaderAndIsr.class).topics())).hasSize(3);
         assertThat(served(next(Outbox.Batch.UpdateMetadata.class).topics())).hasSize(3);
-        assertThat(outbox.next()).isEmpty();
+        assertThat(outbox.next(false)).isEmpty();
         assertThat(outbox.isEmpty()).isTrue();
     }
 
@@ -246,7 +246,7 @@ class OutboxTest {
         Set<PartitionId> sent = new HashSet<>();
         int chunks = 0;
         int leaderAndIsrAfterChunks = -1;
-        for (Optional<Outbox.Batch> batch = outbox.next(); batch.isPresent(); batch = outbox.next()) {
+        for (Optional<Outbox.Batch> batch = outbox.next(false); batch.isPresent(); batch = outbox.next(false)) {
             switch (batch.get()) {
                 case Outbox.Batch.UpdateMetadata metadata -> {
                     served(metadata.topics())
@@ -288,7 +288,7 @@ class OutboxTest {
             case "LeaderAndIsr" -> outbox.add(leaderAndIsr(without, PartitionSet.of(A1)));
             default -> outbox.add(stops(without, new StopReplica(A1, 1, false)));
         }
-        assertThat(outbox.next()).get().extracting(Object::getClass).hasToString("class " + className(onItsWay));
+        assertThat(outbox.next(false)).get().extracting(Object::getClass).hasToString("class " + className(onItsWay));
 
         ClusterImage with = image(List.of(broker(1, 11, 1), broker(2, 22, 2)), topic("a", 3, 2));
         outbox.add(to1(with, PartitionSet.EMPTY, PartitionSet.EMPTY));
@@ -323,7 +323,7 @@ class OutboxTest {
                 .extracting(StopReplica::partition)
                 .containsExactly(A0);
         assertThat(served(next(Outbox.Batch.LeaderAndIsr.class).topics())).hasSize(1);
-        assertThat(outbox.next()).isEmpty();
+        assertThat(outbox.next(false)).isEmpty();
     }
 
     @Test
@@ -336,7 +336,7 @@ class OutboxTest {
                 .extracting(StopReplica::partition)
                 .containsExactly(A0);
         assertThat(served(next(Outbox.Batch.LeaderAndIsr.class).topics())).hasSize(2);
-        assertThat(outbox.next()).isEmpty();
+        assertThat(outbox.next(false)).isEmpty();
     }
 
     @Test
@@ -358,7 +358,7 @@ class OutboxTest {
         outbox.add(leaderAndIsr(cluster(1), PartitionSet.of(A0)));
         outbox.add(to1(ClusterImage.EMPTY, PartitionSet.EMPTY, PartitionSet.EMPTY));
         next(Outbox.Batch.UpdateMetadata.class);
-        assertThat(outbox.next()).isEmpty();
+        assertThat(outbox.next(false)).isEmpty();
         assertThat(outbox.isEmpty()).isTrue();
     }
 
@@ -388,14 +388,14 @@ class OutboxTest {
         PartitionId changed = new PartitionId("wide", 7);
         outbox.add(to1(wide, PartitionSet.of(changed), PartitionSet.of(changed)));
         assertThat(next(Outbox.Batch.UpdateMetadata.class).topics()).isEmpty();
-        assertThat(outbox.next()).as("a part").isEmpty();
+        assertThat(outbox.next(false)).as("a part").isEmpty();
 
         outbox.add(everything(wide));
         int heardOf = 0;
-        Outbox.Batch next = outbox.next().orElseThrow();
+        Outbox.Batch next = outbox.next(false).orElseThrow();
         while (next instanceof Outbox.Batch.UpdateMetadata metadata) {
             heardOf += served(metadata.topics()).size();
-            next = outbox.next().orElseThrow();
+            next = outbox.next(false).orElseThrow();
         }
         assertThat(heardOf).isEqualTo(20_000);
         assertThat(served(((Outbox.Batch.LeaderAndIsr) next).topics())).hasSize(20_000);
@@ -438,7 +438,7 @@ class OutboxTest {
         begun();
         outbox.add(newPartition(cluster(0), A0, true), PartitionSet.of(A0));
         assertThat(served(next(Outbox.Batch.LeaderAndIsr.class).topics())).hasSize(1);
-        assertThat(outbox.next()).isEmpty();
+        assertThat(outbox.next(false)).isEmpty();
         assertThat(outbox.isEmpty()).isFalse();
 
         outbox.served(PartitionSet.of(A0));
@@ -457,7 +457,7 @@ class OutboxTest {
         outbox.add(to1(cluster(0), PartitionSet.EMPTY, PartitionSet.of(A0, A1)), PartitionSet.of(A0, A1));
 
         outbox.served(PartitionSet.of(A1));
-        assertThat(outbox.next()).isEmpty();
+        assertThat(outbox.next(false)).isEmpty();
 
         outbox.served(PartitionSet.of(A0));
         assertThat(served(next(Outbox.Batch.UpdateMetadata.class).topics()))
@@ -469,7 +469,7 @@ class OutboxTest {
     void newerMetadataOfANewPartitionIsNotHeldBack() {
         begun();
         outbox.add(newPartition(cluster(0), A0, false), PartitionSet.of(A0));
-        assertThat(outbox.next()).isEmpty();
+        assertThat(outbox.next(false)).isEmpty();
         outbox.add(to1(cluster(1), PartitionSet.EMPTY, PartitionSet.of(A0)));
         assertThat(served(next(Outbox.Batch.UpdateMetadata.class).topics()))
                 .extracting(Served::leaderEpoch)
@@ -484,7 +484,7 @@ class OutboxTest {
         do {
             outbox.add(newPartition(cluster(0), A0, false));
             requests++;
-        } while (outbox.next().orElseThrow() instanceof Outbox.Batch.UpdateMetadata && requests < 1_000);
+        } while (outbox.next(false).orElseThrow() instanceof Outbox.Batch.UpdateMetadata && requests < 1_000);
         assertThat(requests).isEqualTo(Outbox.MAX_BEFORE_LEADER_AND_ISR + 1);
     }
 }

@@ -180,7 +180,9 @@ class ControllerLoopTest extends LoopFixture {
         CompletableFuture<ControllerResponse> answer = submit();
 
         link.deliver(new LinkEvent.ResponseReceived(
-                FIRST.epoch(), new Event.LeaderAndIsrResponseReceived(1, 101, PartitionSet.EMPTY, PartitionSet.EMPTY)));
+                FIRST.epoch(),
+                new Event.LeaderAndIsrResponseReceived(
+                        1, 101, PartitionSet.EMPTY, PartitionSet.EMPTY, PartitionSet.EMPTY)));
         link.deliver(new LinkEvent.StaleControllerEpoch(FIRST.epoch(), 1));
         deliver(new StoreEvent.Committed(FIRST, oldTicket), new StoreEvent.CommitFailed(FIRST, oldTicket, "late"));
 

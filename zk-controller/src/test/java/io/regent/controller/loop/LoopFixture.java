@@ -22,7 +22,9 @@ abstract class LoopFixture {
     ControllerLoop loop;
 
     void start(int nodeId, Candidacy candidacy, boolean autoRebalance, Core.Factory cores) {
-        start(new NodeSettings(nodeId, candidacy, false, ControllerSettings.DEFAULTS, autoRebalance, 300_000), cores);
+        start(
+                new NodeSettings(nodeId, candidacy, false, ControllerSettings.DEFAULTS, autoRebalance, 300_000, false),
+                cores);
     }
 
     void start(NodeSettings settings, Core.Factory cores) {

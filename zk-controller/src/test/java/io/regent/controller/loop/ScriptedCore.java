@@ -44,8 +44,7 @@ final class ScriptedCore implements Core {
             throw new IllegalStateException("an illegal state");
         }
         return switch (event) {
-            case Event.ClusterLoaded elected ->
-                decision(ClusterDelta.nothing(elected.loaded()), Optional.empty(), true);
+            case Event.ClusterLoaded elected -> decision(elected.loaded().edit().delta(), Optional.empty(), true);
             case Event.BrokersObserved observed -> {
                 ImageEditor editor = now.edit();
                 observed.brokers().forEach(editor::putBroker);
@@ -53,7 +52,7 @@ final class ScriptedCore implements Core {
             }
             case ControllerRequests.Shutdown asked -> written(now);
             case Event.TopicsObserved observed -> written(now);
-            default -> decision(ClusterDelta.nothing(now), Optional.empty(), false);
+            default -> decision(now.edit().delta(), Optional.empty(), false);
         };
     }
 

@@ -89,7 +89,7 @@ class UnfitNodeTest extends LoopFixture {
                 CompletableFuture.completedFuture(
                         found.getOrDefault(broker.id(), GivenSurveys::kafka39).apply(broker)));
         start(
-                new NodeSettings(NODE, candidacy, controllerOnly, ControllerSettings.DEFAULTS, false, 300_000),
+                new NodeSettings(NODE, candidacy, controllerOnly, ControllerSettings.DEFAULTS, false, 300_000, false),
                 term -> new ScriptedCore());
         deliver(new StoreEvent.SessionStarted());
     }

@@ -148,7 +148,7 @@ final class ActiveController {
             }
             if (term.isPresent() && term.get().image().isReplicaOnline(node.id, PARTITION)) {
                 step(new Event.LeaderAndIsrResponseReceived(
-                        node.id, node.epoch, PartitionSet.EMPTY, PartitionSet.of(PARTITION)));
+                        node.id, node.epoch, PartitionSet.EMPTY, PartitionSet.of(PARTITION), PartitionSet.EMPTY));
                 return true;
             }
             if (term.isEmpty() && !offline.contains(node.id)) {

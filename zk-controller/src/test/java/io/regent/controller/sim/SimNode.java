@@ -20,6 +20,7 @@ import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.LogDirEventZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
+import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import java.util.List;
 import java.util.Map;
@@ -253,7 +254,13 @@ public final class SimNode {
         session = new SimSession(
                 world.zooKeeper(),
                 process,
-                new ZkSettings("simulated", SESSION_TIMEOUT_MS, SESSION_TIMEOUT_MS, MAX_IN_FLIGHT, MANY_WRITES),
+                new ZkSettings(
+                        "simulated",
+                        SESSION_TIMEOUT_MS,
+                        SESSION_TIMEOUT_MS,
+                        MAX_IN_FLIGHT,
+                        MANY_WRITES,
+                        ZkSecurity.NONE),
                 world::failed);
         broker = new SimBroker(this, world, disk);
         if (role.isKafka()) {

@@ -146,7 +146,6 @@ class ZooKeeperSessionTest {
         zk.create("/config/changes/config_change_0000000003", "{\"version\":2,\"entity_path\":\"topics/t\"}");
         assertThat(get(znodes.config(ConfigZnode.EntityType.BROKERS, "<default>")))
                 .isEqualTo(Map.of("min.insync.replicas", "1"));
-        assertThat(get(znodes.topicConfigs(List.of("s", "t")))).isEqualTo(Map.of("t", Map.of("retention.ms", "5")));
 
         List<String> reported = new CopyOnWriteArrayList<>();
         new EntityConfigs(session).watch(reported::add, () -> {});

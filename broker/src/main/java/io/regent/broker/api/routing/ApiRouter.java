@@ -28,11 +28,6 @@ public final class ApiRouter implements RequestHandler {
         return new Builder();
     }
 
-    /** The api keys with a handler, which are the advertised ones. */
-    public Set<ApiKeys> served() {
-        return Set.copyOf(handlers.keySet());
-    }
-
     @Override
     public ApiVersionsResponse apiVersions() {
         return RequestHandler.versionsOf(handlers.keySet());

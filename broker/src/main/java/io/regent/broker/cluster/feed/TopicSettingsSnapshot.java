@@ -13,12 +13,10 @@ import org.apache.kafka.common.config.TopicConfig;
  */
 public record TopicSettingsSnapshot(Map<String, Map<String, String>> overrides, int defaultMinIsr) {
 
-    /** The topic's effective {@code min.insync.replicas}; empty if it is not known, or not a number. */
-    public OptionalInt minIsr(String topic) {
-        return minIsr(topic, defaultMinIsr);
-    }
-
-    /** Returns the topic's {@code min.insync.replicas} on a broker with this default. */
+    /**
+     * Returns the topic's {@code min.insync.replicas} on a broker with this default; empty if it is not known, or not a
+     * number.
+     */
     public OptionalInt minIsr(String topic, int brokerDefault) {
         Map<String, String> known = overrides.get(topic);
         if (known == null) {

@@ -12,6 +12,7 @@ import io.regent.broker.group.OffsetsTopic;
 import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.Request;
 import io.regent.broker.standby.StandbyLogs;
 import java.net.InetAddress;
@@ -99,7 +100,8 @@ class GroupsWithoutCoordinatorTest {
                 new StandbyLogs(partition -> Optional.empty(), 0, Time.SYSTEM),
                 new Metrics(),
                 new MetricsRegistry(),
-                MetadataGroupContext.of(new MetadataCache()));
+                new MetadataGroupContext(
+                        new MetadataCache(), new UnannouncedTopics(new MetadataCache(), List.of()), Optional.empty()));
         coordinator.start(() -> 1);
         MetadataCache metadata = new MetadataCache();
         ApiRouter.Builder builder = ApiRouter.builder();

@@ -49,7 +49,7 @@ class OperationsMetricsTest {
                 1,
                 new TreeMap<>(Map.of(
                         4,
-                        new HealingReport.DeadBroker(1, 1, 1, 1, 8, HealingReport.Verdict.DISABLED),
+                        new HealingReport.DeadBroker(1, 1, 1, 1, 8, HealingReport.Verdict.DISABLED, false),
                         5,
                         new HealingReport.DeadBroker(1, 1, 1, 1, 2, HealingReport.Verdict.DELAYED, true))),
                 Optional.of(new HealingReport.Estimate(new TreeSet<>(Set.of(4)), 7, 8, 900, List.of())));

@@ -38,11 +38,6 @@ public record ZkSettings(
         this(connect, sessionTimeoutMs, connectionTimeoutMs, maxInFlight, DEFAULT_MAX_WATCHED_WRITES, security);
     }
 
-    public ZkSettings(
-            String connect, int sessionTimeoutMs, int connectionTimeoutMs, int maxInFlight, int maxWatchedWrites) {
-        this(connect, sessionTimeoutMs, connectionTimeoutMs, maxInFlight, maxWatchedWrites, ZkSecurity.NONE);
-    }
-
     public ZkSettings {
         if (connect.isBlank()) {
             throw new IllegalArgumentException("zookeeper.connect is empty");

@@ -13,13 +13,11 @@ import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.ProducerIdBlock;
 import io.regent.metadata.ProtocolLevel;
-import io.regent.metadata.Replicas;
 import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.RollCall;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.ZnodeCopy;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,11 +49,6 @@ public sealed interface Event {
         /** The beginning of a term that knows nothing of earlier ones, with brokers of the newest version. */
         public ClusterLoaded(ClusterImage loaded, SortedMap<String, TopicId> newIds) {
             this(loaded, newIds, StoredHistory.NONE, Optional.of(ProtocolLevel.NEWEST));
-        }
-
-        /** The beginning of a term without history, in a cluster whose topics all have ids. */
-        public ClusterLoaded(ClusterImage loaded) {
-            this(loaded, Collections.emptySortedMap());
         }
 
         public ClusterLoaded withRollCall(RollCall latest) {
@@ -117,12 +110,7 @@ public sealed interface Event {
      *
      * @param orders {@link RequestedReassignments#NONE} when there is no such znode, or it is invalid
      */
-    record ReassignmentsObserved(RequestedReassignments orders) implements Event {
-        /** The wanted replicas by partition. */
-        public Optional<SortedMap<PartitionId, Replicas>> targets() {
-            return orders.targets();
-        }
-    }
+    record ReassignmentsObserved(RequestedReassignments orders) implements Event {}
 
     /**
      * Topic znodes that have changed, from one read, including this term's own writes. A queued event is not
@@ -172,11 +160,6 @@ public sealed interface Event {
             PartitionSet inFailedLogDirectory,
             PartitionSet refused)
             implements Event {
-        /** The response of a broker that serves all replicas except those in a failed log directory. */
-        public LeaderAndIsrResponseReceived(
-                int brokerId, long brokerEpoch, PartitionSet accepted, PartitionSet inFailedLogDirectory) {
-            this(brokerId, brokerEpoch, accepted, inFailedLogDirectory, PartitionSet.EMPTY);
-        }
 
         @Override
         public boolean replacesOlder() {
@@ -195,10 +178,6 @@ public sealed interface Event {
      */
     record StopReplicaResponseReceived(
             int brokerId, long brokerEpoch, PartitionSet deleted, PartitionSet inFailedLogDirectory) implements Event {
-
-        public StopReplicaResponseReceived(int brokerId, long brokerEpoch, PartitionSet deleted) {
-            this(brokerId, brokerEpoch, deleted, PartitionSet.EMPTY);
-        }
 
         @Override
         public boolean replacesOlder() {

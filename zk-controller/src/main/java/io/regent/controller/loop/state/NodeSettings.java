@@ -29,17 +29,6 @@ public record NodeSettings(
     /** The delay between the election and the first preferred leader election, as in Kafka. */
     public static final long FIRST_REBALANCE_MS = 5_000;
 
-    /** Settings without unsafe failover. */
-    public NodeSettings(
-            int nodeId,
-            Candidacy candidacy,
-            boolean controllerOnly,
-            ControllerSettings controller,
-            boolean autoRebalance,
-            long imbalanceCheckIntervalMs) {
-        this(nodeId, candidacy, controllerOnly, controller, autoRebalance, imbalanceCheckIntervalMs, false);
-    }
-
     public Controller newController(Term term) {
         OptionalInt unregistered = controllerOnly ? OptionalInt.of(nodeId) : OptionalInt.empty();
         return new Controller(controller, term, unregistered);

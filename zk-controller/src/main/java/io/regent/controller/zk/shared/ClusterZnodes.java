@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -141,23 +140,6 @@ public final class ClusterZnodes {
     public CompletableFuture<Map<String, String>> config(EntityType type, String name) {
         String path = ConfigZnode.path(type, name);
         return RetriedCall.call(session, handle -> handle.read(path).thenApply(ClusterZnodes::config));
-    }
-
-    /** The configuration overrides of many topics, by name; a topic without any is left out. */
-    public CompletableFuture<Map<String, Map<String, String>>> topicConfigs(List<String> topics) {
-        List<String> paths = topics.stream().map(ConfigZnode::topicPath).toList();
-        return RetriedCall.call(
-                session,
-                handle -> Calls.readAll(handle, paths, session.settings().maxInFlight())
-                        .thenApply(read -> {
-                            Map<String, Map<String, String>> configs = new TreeMap<>();
-                            for (int i = 0; i < topics.size(); i++) {
-                                if (read.get(i).isPresent()) {
-                                    configs.put(topics.get(i), config(read.get(i)));
-                                }
-                            }
-                            return configs;
-                        }));
     }
 
     static Map<String, String> config(Optional<Znode> found) {

@@ -220,7 +220,8 @@ class CommitsTest {
         zooKeeper.apply(controller.commits(creation).next().writes());
 
         Controller next = new Controller(ControllerSettings.DEFAULTS, new Term(2, 8, 71));
-        Decision takeover = next.step(ClusterImage.EMPTY, new Event.ClusterLoaded(zooKeeper.load(BROKERS)));
+        Decision takeover =
+                next.step(ClusterImage.EMPTY, new Event.ClusterLoaded(zooKeeper.load(BROKERS), new TreeMap<>()));
         next.commits(takeover).forEachRemaining(commit -> zooKeeper.apply(commit.writes()));
 
         TopicImage completed = zooKeeper.load(BROKERS).topic("wide").orElseThrow();
@@ -298,7 +299,8 @@ class CommitsTest {
     void allBrokersShareOneSetOfAllPartitions() {
         ClusterImage image = ClusterImage.of(BROKERS, List.of(topic("orders", 100)), Set.of());
 
-        List<Commit> commits = commits(controller.step(ClusterImage.EMPTY, new Event.ClusterLoaded(image)));
+        List<Commit> commits =
+                commits(controller.step(ClusterImage.EMPTY, new Event.ClusterLoaded(image, new TreeMap<>())));
 
         Announcements whole = commits.get(commits.size() - 1).announcements();
         assertThat(whole.updateMetadata().get(1))

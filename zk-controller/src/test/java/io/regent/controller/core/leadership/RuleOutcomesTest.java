@@ -37,7 +37,7 @@ class RuleOutcomesTest {
                 .edit()
                 .putBroker(broker(2))
                 .putBroker(broker(3))
-                .setSuspected(Set.of(1))
+                .setSuspected(Set.of(1), List.of())
                 .setRollCall(new RollCall(Set.of(1), Set.of(2, 3)));
         addTopic(editor, "lenient", 1);
         addTopic(editor, "strict", 3);

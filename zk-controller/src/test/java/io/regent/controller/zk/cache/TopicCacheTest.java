@@ -20,6 +20,7 @@ import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.TopicZnode;
 import io.regent.zk.client.ZkFixture;
+import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.client.ZooKeeperSession;
 import java.lang.management.ManagementFactory;
@@ -182,7 +183,7 @@ class TopicCacheTest extends LossyStore {
     /** @param manyWrites after how many writes in a row it pauses its watches */
     private Term winPausingWatchesAfter(int manyWrites) throws Exception {
         store.close();
-        ZkSettings settings = new ZkSettings(zk.connectString(), 10_000, 10_000, 10, manyWrites);
+        ZkSettings settings = new ZkSettings(zk.connectString(), 10_000, 10_000, 10, manyWrites, ZkSecurity.NONE);
         ZooKeeperSession writing = zk.own(new ZooKeeperSession(settings, "writes much"));
         writing.connect();
         store = zk.own(new ZkStore(writing, 2, () -> false));

@@ -10,6 +10,7 @@ import io.regent.metadata.znode.TopicZnode;
 import io.regent.zk.client.SimulatedZkEnvironment;
 import io.regent.zk.client.ZkFixture;
 import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.ZkSettings;
 import java.lang.management.ManagementFactory;
@@ -51,7 +52,7 @@ class TopicWatchPauseTest {
             create(PartitionStateZnode.partitionPath(partition), "");
             create(PartitionStateZnode.path(partition), state(1, 0));
         }
-        ZkSession standby = zk.session(new ZkSettings("simulated", 10_000, 10_000, 4, MANY));
+        ZkSession standby = zk.session(new ZkSettings("simulated", 10_000, 10_000, 4, MANY, ZkSecurity.NONE));
         store = new ZkStore(standby, 2, () -> false);
         store.start(probe);
         awaitUpToDate();

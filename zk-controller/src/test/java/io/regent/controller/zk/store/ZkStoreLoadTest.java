@@ -150,15 +150,18 @@ class ZkStoreLoadTest {
         probe.forget();
         zk.set("/admin/reassign_partitions", "garbage");
         probe.awaitObserved(
-                Event.ReassignmentsObserved.class, seen -> seen.targets().isEmpty());
+                Event.ReassignmentsObserved.class,
+                seen -> seen.orders().targets().isEmpty());
         zk.set("/admin/reassign_partitions", order);
         probe.awaitObserved(
-                Event.ReassignmentsObserved.class, seen -> seen.targets().equals(Optional.of(ordered)));
+                Event.ReassignmentsObserved.class,
+                seen -> seen.orders().targets().equals(Optional.of(ordered)));
 
         probe.forget();
         zk.delete("/admin/reassign_partitions");
         probe.awaitObserved(
-                Event.ReassignmentsObserved.class, seen -> seen.targets().isEmpty());
+                Event.ReassignmentsObserved.class,
+                seen -> seen.orders().targets().isEmpty());
     }
 
     @Test

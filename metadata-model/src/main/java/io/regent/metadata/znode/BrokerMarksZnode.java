@@ -20,11 +20,10 @@ public final class BrokerMarksZnode {
     public static byte[] encode(BrokerMarks marks) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
-            JsonFields.writeObjects(
-                    json, "maintenance", marks.maintenance().entrySet(), mark -> {
-                        json.writeNumberField("id", mark.getKey());
-                        json.writeNumberField("since", mark.getValue());
-                    });
+            JsonFields.writeObjects(json, "maintenance", marks.maintenance().entrySet(), mark -> {
+                json.writeNumberField("id", mark.getKey());
+                json.writeNumberField("since", mark.getValue());
+            });
             JsonFields.write(json, "drained", Replicas.of(marks.drained()));
             if (!marks.leftMaintenance().isEmpty()) {
                 JsonFields.write(json, "left_maintenance", Replicas.of(marks.leftMaintenance()));

@@ -35,6 +35,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.ProduceResponse.PartitionResponse;
 import org.apache.kafka.common.requests.ProduceResponse.RecordError;
+import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
@@ -53,7 +54,7 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
      * topic.
      */
     public static final Rule RULE = Rule.onTransactionalId(ProduceRequest.class, ProduceRequest::transactionalId)
-            .unless(request -> !ProducedRecords.anyTransactional(request.body(ProduceRequest.class)));
+            .unless(request -> !RequestUtils.hasTransactionalRecords(request.body(ProduceRequest.class)));
 
     /** The client id with which administration tools may write to internal topics. */
     private static final String ADMIN_CLIENT_ID = "__admin_client";
@@ -108,7 +109,7 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
             return;
         }
         try {
-            ProducedRecords.validate(version, write.records());
+            ProduceRequest.validateRecords(version, write.records());
         } catch (ApiException invalid) {
             write.respond(new PartitionResponse(Errors.forException(invalid), invalid.getMessage()));
         }
@@ -126,7 +127,7 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
     }
 
     private void verifyAndAppend(Request request, ProduceRequest body, List<PartitionWrite> writes) {
-        if (ProducedRecords.anyTransactional(body)) {
+        if (RequestUtils.hasTransactionalRecords(body)) {
             appendVerified(request, body, writes);
         } else {
             append(request, body, writes, Set.of());

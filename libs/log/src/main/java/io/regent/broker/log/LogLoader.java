@@ -92,7 +92,7 @@ public final class LogLoader {
         this.origin = origin;
         this.environment = environment;
         this.topicPartition = LogDirNames.parse(dir);
-        this.segments = new Segments(topicPartition);
+        this.segments = new LogSegments(topicPartition);
         this.files = new SegmentFiles(environment, segments);
         this.epochs = LogEpochs.open(dir, storedEpochs, environment, origin.clean());
     }

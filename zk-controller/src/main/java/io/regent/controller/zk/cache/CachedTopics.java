@@ -37,7 +37,6 @@ final class CachedTopics {
     /** Stands for a missing topic: no topic has this name, and it has no partitions. */
     private static final TopicImage NO_TOPIC = TopicImage.unreadable("", 0);
 
-    private final PartitionStateDecoder stateDecoder = new PartitionStateDecoder();
     private final BadZnodes badZnodes;
     private final DirtyZnodes dirty;
     private final Supplier<TopicId> newId;
@@ -354,7 +353,7 @@ final class CachedTopics {
         try {
             PartitionState state = znode.isEmpty()
                     ? PartitionState.NONE
-                    : stateDecoder.decode(
+                    : PartitionStateZnode.decode(
                             partition, znode.get().data(), znode.get().version());
             if (!unreadable.isEmpty()) {
                 resolved(PartitionStateZnode.path(partition));

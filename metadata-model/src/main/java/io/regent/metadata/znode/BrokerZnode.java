@@ -129,14 +129,16 @@ public final class BrokerZnode {
         // Kafka writes null for a missing host, and reads null as absent everywhere.
         Tree tree = Tree.read(path, data).withoutNulls();
         int version = tree.integer("version", 1);
+        long timestampMs = tree.has("timestamp") ? tree.numberInText("timestamp") : 0;
+        Map<String, FeatureRange> features = features(tree.optionalObject("features"));
         return new BrokerRegistration(
                 brokerId,
                 czxid,
                 endpoints(path, tree, version),
                 tree.optionalText("rack"),
                 tree.optionalInteger("jmx_port", NO_PORT).orElse(NO_PORT),
-                features(tree.optionalObject("features")),
-                tree.has("timestamp") ? tree.numberInText("timestamp") : 0,
+                features,
+                timestampMs,
                 version);
     }
 

@@ -40,7 +40,6 @@ import java.util.Set;
  */
 public final class Controller {
 
-    private final Term term;
     private final OptionalInt unregistered;
     private final Takeover takeover;
     private final BrokerChanges brokerChanges;
@@ -71,7 +70,6 @@ public final class Controller {
      *     like a broker, since it serves clients
      */
     public Controller(ControllerSettings settings, Term term, OptionalInt unregistered) {
-        this.term = term;
         this.unregistered = unregistered;
         MisplacedReplicas misplacement = new MisplacedReplicas(unregistered);
         this.takeover = new Takeover(settings, term, misplacement);

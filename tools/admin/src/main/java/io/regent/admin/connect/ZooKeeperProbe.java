@@ -19,11 +19,6 @@ public final class ZooKeeperProbe {
 
     private ZooKeeperProbe() {}
 
-    /** Whether the server responds to {@code srvr} on a port without TLS. */
-    public static boolean serves(String host, int port, int timeoutMs) {
-        return serves(host, port, timeoutMs, ZkSecurity.NONE);
-    }
-
     /** Whether the server responds to {@code srvr} within the timeout, in any mode. */
     public static boolean serves(String host, int port, int timeoutMs, ZkSecurity security) {
         return status(host, port, timeoutMs, security).contains(MODE);

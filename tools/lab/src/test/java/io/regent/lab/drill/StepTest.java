@@ -10,6 +10,7 @@ import io.regent.lab.drill.fault.Victim;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -47,7 +48,7 @@ class StepTest {
 
     @Test
     void theUserKnowsBetterThanTheRulesHowLongAWriteMayWait() {
-        Situation before = new Situation(new FailureRules(Map.of(), 3), true, 1);
+        Situation before = new Situation(new FailureRules(Map.of(), 3), true, 1, Optional.empty());
         Step patient = new Step(Faults.named("stop"), Victim.parse("1"), 1, 0, OptionalLong.of(700), false);
 
         assertThat(patient.expected(before).longestWaitMs()).isEqualTo(700);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ZooKeeperProbe;
 import io.regent.local.FreePorts;
+import io.regent.zk.client.ZkSecurity;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,7 +36,7 @@ class ZooKeeperNodeTest {
 
     @Test
     void aPortWithoutAServerDoesNotServe() throws Exception {
-        assertThat(ZooKeeperProbe.serves("127.0.0.1", FreePorts.free(1).get(0), 200))
+        assertThat(ZooKeeperProbe.serves("127.0.0.1", FreePorts.free(1).get(0), 200, ZkSecurity.NONE))
                 .isFalse();
     }
 

@@ -11,8 +11,5 @@ import java.util.Optional;
  * @param round how often this fault has happened, this time included
  * @param lostLeader the times of the ensemble, if the fault hits ZooKeeper's leader with the victim
  */
-public record Situation(FailureRules rules, boolean victimIsController, int round, Optional<EnsembleTimes> lostLeader) {
-    public Situation(FailureRules rules, boolean victimIsController, int round) {
-        this(rules, victimIsController, round, Optional.empty());
-    }
-}
+public record Situation(
+        FailureRules rules, boolean victimIsController, int round, Optional<EnsembleTimes> lostLeader) {}

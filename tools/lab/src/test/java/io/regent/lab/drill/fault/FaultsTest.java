@@ -254,7 +254,7 @@ class FaultsTest {
 
         @Override
         public Expectation expected() {
-            return new StalledDisk().expected(new Situation(rules, false, round));
+            return new StalledDisk().expected(new Situation(rules, false, round, Optional.empty()));
         }
 
         @Override
@@ -377,7 +377,7 @@ class FaultsTest {
     @ParameterizedTest
     @MethodSource("all")
     void eachFaultSaysWhatShouldHappenAndWhy(Fault fault) {
-        Situation before = new Situation(REGENT, true, 1);
+        Situation before = new Situation(REGENT, true, 1, Optional.empty());
         Expectation expected = fault.expected(before);
 
         assertThat(expected.text()).contains("no partition waits longer than");
@@ -388,8 +388,8 @@ class FaultsTest {
     @Test
     void theControllerMustStayUnlessTheFullDiskIsItsOwn() {
         FailureRules rules = new FailureRules(Map.of(), 3);
-        Expectation ofController = new FullDisk().expected(new Situation(rules, true, 1));
-        Expectation ofAnother = new FullDisk().expected(new Situation(rules, false, 1));
+        Expectation ofController = new FullDisk().expected(new Situation(rules, true, 1, Optional.empty()));
+        Expectation ofAnother = new FullDisk().expected(new Situation(rules, false, 1, Optional.empty()));
 
         assertThat(ofController.differences(0, true)).isEmpty();
         assertThat(ofAnother.differences(0, true)).containsExactly("the controller changed");

@@ -25,8 +25,8 @@ import io.regent.lab.drill.transfer.TransferLoad;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.group.CoordinatorLookup;
 import io.regent.lab.group.DrilledGroups;
-import io.regent.lab.group.GroupFigure;
 import io.regent.lab.group.GroupVerdict;
+import io.regent.lab.report.AuditFigure;
 import io.regent.lab.report.Numbers;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -198,7 +198,7 @@ public final class Drill {
     private GroupVerdict checkGroups(DrilledGroups groups) {
         GroupVerdict verdict = groups.check(waiter::await);
         view.println("");
-        view.println("Groups, after " + Numbers.count(verdict.get(GroupFigure.COORDINATOR_CHANGES), "change")
+        view.println("Groups, after " + Numbers.count(verdict.get(AuditFigure.COORDINATOR_CHANGES), "change")
                 + " of the coordinator: " + verdict.text());
         return verdict;
     }

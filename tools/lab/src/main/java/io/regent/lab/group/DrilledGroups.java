@@ -6,6 +6,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.common.ExceptionText;
 import io.regent.lab.node.KafkaClients;
+import io.regent.lab.report.AuditFigure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class DrilledGroups implements AutoCloseable {
     /** Longer than a coordinator waits for its followers by default, so that only a silent one is abandoned. */
     private static final int TIMEOUT_MS = 6_000;
 
-    private final AtomicLongMap<GroupFigure> figures = AtomicLongMap.create();
+    private final AtomicLongMap<AuditFigure> figures = AtomicLongMap.create();
     private final AtomicLong rebalances = new AtomicLong();
     private final Thread thread =
             Thread.ofPlatform().daemon().name("drilled-groups").unstarted(this::run);
@@ -78,8 +79,8 @@ public final class DrilledGroups implements AutoCloseable {
             throw new CommandFailure(
                     "cannot use the consumer group protocol, even before the first fault: " + lastError);
         }
-        figures.remove(GroupFigure.LONGEST_MS);
-        figures.remove(GroupFigure.COORDINATOR_CHANGES);
+        figures.remove(AuditFigure.LONGEST_SILENCE_MS);
+        figures.remove(AuditFigure.COORDINATOR_CHANGES);
     }
 
     /** Waits until the groups work again, and returns what has happened to them so far. */
@@ -154,9 +155,9 @@ public final class DrilledGroups implements AutoCloseable {
     private void noteServedBy(int coordinator) {
         long now = System.nanoTime();
         last.ifPresent(before -> {
-            figures.addAndGet(GroupFigure.COORDINATOR_CHANGES, before.coordinator() == coordinator ? 0 : 1);
+            figures.addAndGet(AuditFigure.COORDINATOR_CHANGES, before.coordinator() == coordinator ? 0 : 1);
             figures.accumulateAndGet(
-                    GroupFigure.LONGEST_MS, TimeUnit.NANOSECONDS.toMillis(now - before.nanos()), Math::max);
+                    AuditFigure.LONGEST_SILENCE_MS, TimeUnit.NANOSECONDS.toMillis(now - before.nanos()), Math::max);
         });
         last = Optional.of(new Served(coordinator, now));
     }

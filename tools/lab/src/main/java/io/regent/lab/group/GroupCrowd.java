@@ -5,6 +5,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.common.ExceptionText;
 import io.regent.lab.node.KafkaClients;
+import io.regent.lab.report.AuditFigure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +55,7 @@ public final class GroupCrowd implements AutoCloseable {
     /** The times until the first heartbeat of each member had succeeded, and until each had acknowledged its share. */
     public record Times(long joinedMs, long assignedMs) {}
 
-    private final AtomicLongMap<GroupFigure> figures = AtomicLongMap.create();
+    private final AtomicLongMap<AuditFigure> figures = AtomicLongMap.create();
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(
             CONNECTIONS, Thread.ofPlatform().daemon().name("members-", 0).factory());
     private final List<BrokerProbe> connections = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.regent.lab.group;
 
+import io.regent.lab.report.AuditFigure;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,8 +11,8 @@ import java.util.stream.Stream;
  *
  * @param failure why the members could not continue to the end
  */
-public record GroupVerdict(Map<GroupFigure, Long> figures, Optional<String> failure) {
-    public long get(GroupFigure figure) {
+public record GroupVerdict(Map<AuditFigure, Long> figures, Optional<String> failure) {
+    public long get(AuditFigure figure) {
         return figures.getOrDefault(figure, 0L);
     }
 
@@ -24,13 +25,11 @@ public record GroupVerdict(Map<GroupFigure, Long> figures, Optional<String> fail
             return String.join(" ", problems());
         }
         return "No member lost a partition, and no assignment was lost"
-                + (get(GroupFigure.COORDINATOR_CHANGES) == 0 ? ", but the coordinator never changed." : ".");
+                + (get(AuditFigure.COORDINATOR_CHANGES) == 0 ? ", but the coordinator never changed." : ".");
     }
 
     private List<String> problems() {
-        Stream<String> counted = Stream.of(GroupFigure.values())
-                .filter(figure -> figure.mustBeZero() && get(figure) > 0)
-                .map(figure -> figure.label() + ": " + get(figure) + ".");
+        Stream<String> counted = AuditFigure.violations(figures).stream();
         return Stream.concat(counted, failure.map(reason -> "The groups did not recover: " + reason).stream())
                 .toList();
     }

@@ -2,6 +2,7 @@ package io.regent.lab.group;
 
 import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.AtomicLongMap;
+import io.regent.lab.report.AuditFigure;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -24,7 +25,7 @@ final class SimulatedGroup {
     private final String id;
     private final String topic;
     private final int partitions;
-    private final AtomicLongMap<GroupFigure> figures;
+    private final AtomicLongMap<AuditFigure> figures;
     private final List<SimulatedMember> members = new ArrayList<>();
 
     /**
@@ -33,7 +34,7 @@ final class SimulatedGroup {
      */
     private boolean hasSettled;
 
-    SimulatedGroup(String id, int size, String topic, int partitions, AtomicLongMap<GroupFigure> figures) {
+    SimulatedGroup(String id, int size, String topic, int partitions, AtomicLongMap<AuditFigure> figures) {
         this.id = id;
         this.topic = topic;
         this.partitions = partitions;
@@ -76,8 +77,8 @@ final class SimulatedGroup {
             return 0;
         }
         if (member.hasJoined() && FENCING.contains(error)) {
-            figures.incrementAndGet(GroupFigure.FENCED);
-            figures.addAndGet(GroupFigure.PARTITIONS_LOST, member.partitions().size());
+            figures.incrementAndGet(AuditFigure.FENCED);
+            figures.addAndGet(AuditFigure.PARTITIONS_LOST, member.partitions().size());
             member.rejoin();
             hasSettled = false;
             return 0;
@@ -96,15 +97,15 @@ final class SimulatedGroup {
     }
 
     private void checkAssignment(SimulatedMember member, Set<Integer> before) {
-        figures.incrementAndGet(GroupFigure.ASSIGNMENTS);
+        figures.incrementAndGet(AuditFigure.ASSIGNMENTS);
         if (hasSettled) {
             figures.addAndGet(
-                    GroupFigure.PARTITIONS_LOST,
+                    AuditFigure.PARTITIONS_LOST,
                     Sets.difference(before, member.partitions()).size());
         }
         Set<Integer> gained = Set.copyOf(Sets.difference(member.partitions(), before));
         figures.addAndGet(
-                GroupFigure.OWNED_TWICE,
+                AuditFigure.OWNED_TWICE,
                 members.stream()
                         .filter(other -> !other.equals(member))
                         .mapToLong(other ->
@@ -137,7 +138,7 @@ final class SimulatedGroup {
             throw error.exception(stored.errorMessage());
         }
         figures.addAndGet(
-                GroupFigure.ASSIGNMENTS_LOST,
+                AuditFigure.ASSIGNMENTS_LOST,
                 members.stream().filter(member -> !member.isKnownIn(stored)).count());
     }
 

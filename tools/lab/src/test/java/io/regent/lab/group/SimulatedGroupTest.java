@@ -3,6 +3,7 @@ package io.regent.lab.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.AtomicLongMap;
+import io.regent.lab.report.AuditFigure;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class SimulatedGroupTest {
     private static final int EPOCH = 3;
 
-    private final AtomicLongMap<GroupFigure> figures = AtomicLongMap.create();
+    private final AtomicLongMap<AuditFigure> figures = AtomicLongMap.create();
     private final SimulatedGroup group = new SimulatedGroup("g", 2, "orders", 4, figures);
     private final SimulatedMember first = group.members().getFirst();
     private final SimulatedMember second = group.members().getLast();
@@ -58,7 +59,7 @@ class SimulatedGroupTest {
     private long lostWith(ConsumerGroupDescribeResponseData.Member member) {
         group.compareWith(new ConsumerGroupDescribeResponseData.DescribedGroup()
                 .setMembers(List.of(member, stored(secondId, EPOCH, 2, 3))));
-        return figures.remove(GroupFigure.ASSIGNMENTS_LOST);
+        return figures.remove(AuditFigure.ASSIGNMENTS_LOST);
     }
 
     private GroupVerdict verdict() {

@@ -4,12 +4,11 @@ import static io.regent.lab.report.Html.tag;
 
 import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.drill.load.Workload;
-import io.regent.lab.drill.transfer.TransferFigure;
 import io.regent.lab.drill.transfer.TransferLoad;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.group.DrilledGroups;
-import io.regent.lab.group.GroupFigure;
 import io.regent.lab.group.GroupVerdict;
+import io.regent.lab.report.AuditFigure;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
 import io.regent.lab.report.Fields;
@@ -24,6 +23,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,11 +54,13 @@ public final class DrillReport {
             count("reordered", "Records reordered", Verdict::reordered, true),
             count("foreign", "Records not written by this drill", Verdict::foreign, true));
 
-    static final List<Row<TransferVerdict>> TRANSACTIONS =
-            Stream.of(TransferFigure.values()).map(DrillReport::row).toList();
+    static final List<Row<TransferVerdict>> TRANSACTIONS = AuditFigure.OF_TRANSFERS.stream()
+            .map(figure -> row(figure, TransferVerdict::get))
+            .toList();
 
-    static final List<Row<GroupVerdict>> GROUPS =
-            Stream.of(GroupFigure.values()).map(DrillReport::row).toList();
+    static final List<Row<GroupVerdict>> GROUPS = AuditFigure.OF_GROUPS.stream()
+            .map(figure -> row(figure, GroupVerdict::get))
+            .toList();
 
     private DrillReport() {}
 
@@ -70,12 +72,9 @@ public final class DrillReport {
         return new Row<>(key, label, drill -> Cell.count(count.applyAsLong(drill.verdict()), mustBeZero));
     }
 
-    private static Row<TransferVerdict> row(TransferFigure figure) {
-        return new Row<>(figure.field(), figure.label(), all -> Cell.count(all.get(figure), figure.mustBeZero()));
-    }
-
-    private static Row<GroupVerdict> row(GroupFigure figure) {
-        return new Row<>(figure.field(), figure.label(), all -> Cell.count(all.get(figure), figure.mustBeZero()));
+    private static <V> Row<V> row(AuditFigure figure, ToLongBiFunction<V, AuditFigure> count) {
+        return new Row<>(
+                figure.field(), figure.label(), all -> Cell.count(count.applyAsLong(all, figure), figure.mustBeZero()));
     }
 
     /** Builds the report. The last line of its text is the drill's conclusion. */

@@ -1,6 +1,7 @@
 package io.regent.lab.drill.transfer;
 
 import io.regent.lab.drill.transfer.TransferLedger.Outcome;
+import io.regent.lab.report.AuditFigure;
 import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.Map;
@@ -52,26 +53,26 @@ final class TransferAudit {
     }
 
     TransferVerdict verdict(long hangingPartitions, long unfinishedProducers) {
-        Map<TransferFigure, Long> figures = new EnumMap<>(TransferFigure.class);
-        figures.put(TransferFigure.ORDERS, (long) ledger.acknowledged().cardinality());
-        figures.put(TransferFigure.COMMITTED, transactions(Outcome.COMMITTED).count());
-        figures.put(TransferFigure.ABORTED, transactions(Outcome.ABORTED).count());
-        figures.put(TransferFigure.UNKNOWN, transactions(Outcome.UNKNOWN).count());
-        figures.put(TransferFigure.LONGEST_MS, ledger.longestMs());
+        Map<AuditFigure, Long> figures = new EnumMap<>(AuditFigure.class);
+        figures.put(AuditFigure.ORDERS, (long) ledger.acknowledged().cardinality());
+        figures.put(AuditFigure.COMMITTED, transactions(Outcome.COMMITTED).count());
+        figures.put(AuditFigure.ABORTED, transactions(Outcome.ABORTED).count());
+        figures.put(AuditFigure.UNKNOWN, transactions(Outcome.UNKNOWN).count());
+        figures.put(AuditFigure.LONGEST_TRANSACTION_MS, ledger.longestMs());
         figures.put(
-                TransferFigure.MISSING,
+                AuditFigure.MISSING,
                 IntStream.range(0, ledger.orders()).filter(this::isMissing).count());
-        figures.put(TransferFigure.DUPLICATED, (long) duplicated.cardinality());
-        figures.put(TransferFigure.SUM, sum);
-        figures.put(TransferFigure.ABORTED_VISIBLE, abortedVisible);
+        figures.put(AuditFigure.DUPLICATED, (long) duplicated.cardinality());
+        figures.put(AuditFigure.SUM, sum);
+        figures.put(AuditFigure.ABORTED_VISIBLE, abortedVisible);
         figures.put(
-                TransferFigure.COMMITS_LOST,
+                AuditFigure.COMMITS_LOST,
                 transactions(Outcome.COMMITTED)
                         .filter(number -> !visibleTransactions.get(number))
                         .count());
-        figures.put(TransferFigure.FOREIGN, foreign);
-        figures.put(TransferFigure.HANGING, hangingPartitions);
-        figures.put(TransferFigure.UNFINISHED, unfinishedProducers);
+        figures.put(AuditFigure.FOREIGN, foreign);
+        figures.put(AuditFigure.HANGING, hangingPartitions);
+        figures.put(AuditFigure.UNFINISHED, unfinishedProducers);
         return new TransferVerdict(Map.copyOf(figures));
     }
 

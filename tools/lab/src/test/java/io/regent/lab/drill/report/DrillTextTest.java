@@ -8,10 +8,9 @@ import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.BrokerAddress;
-import io.regent.lab.drill.transfer.TransferFigure;
 import io.regent.lab.drill.transfer.TransferVerdict;
-import io.regent.lab.group.GroupFigure;
 import io.regent.lab.group.GroupVerdict;
+import io.regent.lab.report.AuditFigure;
 import io.regent.lab.report.JsonRenderer;
 import io.regent.lab.report.TextRenderer;
 import java.util.List;
@@ -146,7 +145,7 @@ class DrillTextTest {
     @Test
     void aDrillFailsWhenItsTransactionsDoNotHold() {
         DrillResult result =
-                SampleDrills.with(result(verdict(0, 0), true), new TransferVerdict(Map.of(TransferFigure.SUM, -5L)));
+                SampleDrills.with(result(verdict(0, 0), true), new TransferVerdict(Map.of(AuditFigure.SUM, -5L)));
 
         assertThat(result.passed()).isFalse();
         assertThat(text(result)).endsWith("FAILED: Change in the sum of all accounts: -5.");
@@ -155,7 +154,7 @@ class DrillTextTest {
     @Test
     void aLostAssignmentFailsTheDrillAndIsInItsJson() {
         DrillResult good = SampleDrills.drill("Regent", 0, SampleDrills.kill(100, 2));
-        GroupVerdict groups = new GroupVerdict(Map.of(GroupFigure.ASSIGNMENTS_LOST, 2L), Optional.empty());
+        GroupVerdict groups = new GroupVerdict(Map.of(AuditFigure.ASSIGNMENTS_LOST, 2L), Optional.empty());
         DrillResult result = new DrillResult(
                 good.cluster(),
                 good.security(),

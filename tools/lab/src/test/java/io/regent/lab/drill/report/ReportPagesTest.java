@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.lab.compare.SampleComparison;
-import io.regent.lab.drill.transfer.TransferFigure;
 import io.regent.lab.drill.transfer.TransferVerdict;
+import io.regent.lab.report.AuditFigure;
 import io.regent.lab.report.Invocation;
 import io.regent.lab.report.ReportFiles;
 import io.regent.testing.Browser;
@@ -47,7 +47,7 @@ class ReportPagesTest {
         Invocation invocation = Invocation.of(List.of("drill", MARKUP, "--override=ssl.key.password=sesame"));
         DrillResult drill = SampleDrills.with(
                 SampleDrills.drill(MARKUP, 0, SampleDrills.kill(1_219, 12), SampleDrills.kill(201, 12)),
-                new TransferVerdict(Map.of(TransferFigure.COMMITTED, 77L)));
+                new TransferVerdict(Map.of(AuditFigure.COMMITTED, 77L)));
         files("drill").write(DrillReport.of(drill), invocation);
         DrillResult failed =
                 SampleDrills.drill("large", 7, SampleDrills.kill(119_000, RoundHtml.MAX_PARTITION_LANES + 5));

@@ -2,6 +2,7 @@ package io.regent.lab.drill.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.lab.report.AuditFigure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,14 +18,14 @@ class TransferAuditTest {
     private final int committed = ledger.nextTransaction();
     private final List<Booking> visible = new ArrayList<>(Booking.of(order, committed));
 
-    private Map<TransferFigure, Long> violations() {
+    private Map<AuditFigure, Long> violations() {
         ledger.acknowledged(order);
         ledger.commitRequested(unknown);
         ledger.committed(committed);
         TransferAudit audit = new TransferAudit(ledger.snapshot());
         visible.forEach(booking -> audit.found(booking.account(), booking.encode()));
         TransferVerdict verdict = audit.verdict(0, 0);
-        Map<TransferFigure, Long> found = new HashMap<>(verdict.figures());
+        Map<AuditFigure, Long> found = new HashMap<>(verdict.figures());
         found.entrySet().removeIf(figure -> !figure.getKey().mustBeZero() || figure.getValue() == 0);
         assertThat(verdict.passed()).isEqualTo(found.isEmpty());
         return found;
@@ -40,34 +41,34 @@ class TransferAuditTest {
     @Test
     void halfATransferChangesTheSum() {
         visible.add(Booking.of(unacknowledged, unknown).getFirst());
-        assertThat(violations()).isEqualTo(Map.of(TransferFigure.MISSING, 1L, TransferFigure.SUM, -2L));
+        assertThat(violations()).isEqualTo(Map.of(AuditFigure.MISSING, 1L, AuditFigure.SUM, -2L));
     }
 
     @Test
     void anOrderThatIsCarriedOutTwiceIsFound() {
         visible.addAll(Booking.of(order, unknown));
-        assertThat(violations()).isEqualTo(Map.of(TransferFigure.DUPLICATED, 1L));
+        assertThat(violations()).isEqualTo(Map.of(AuditFigure.DUPLICATED, 1L));
     }
 
     @Test
     void abortedRecordsMustNotBeVisible() {
         visible.addAll(Booking.of(unacknowledged, aborted));
-        assertThat(violations()).isEqualTo(Map.of(TransferFigure.ABORTED_VISIBLE, 2L));
+        assertThat(violations()).isEqualTo(Map.of(AuditFigure.ABORTED_VISIBLE, 2L));
     }
 
     @Test
     void aLostCommitIsFoundEvenIfItsOrderWasRepeated() {
         visible.clear();
-        assertThat(violations()).isEqualTo(Map.of(TransferFigure.MISSING, 1L, TransferFigure.COMMITS_LOST, 1L));
+        assertThat(violations()).isEqualTo(Map.of(AuditFigure.MISSING, 1L, AuditFigure.COMMITS_LOST, 1L));
         visible.addAll(Booking.of(order, unknown));
-        assertThat(violations()).isEqualTo(Map.of(TransferFigure.COMMITS_LOST, 1L));
+        assertThat(violations()).isEqualTo(Map.of(AuditFigure.COMMITS_LOST, 1L));
     }
 
     @Test
     void recordsThatNobodyWroteAreFound() {
         visible.addAll(
                 List.of(new Booking(order, committed, 0, 99), new Booking(-1, 0, 0, 1), new Booking(order, 99, 0, -1)));
-        assertThat(violations()).isEqualTo(Map.of(TransferFigure.FOREIGN, 3L));
+        assertThat(violations()).isEqualTo(Map.of(AuditFigure.FOREIGN, 3L));
     }
 
     @Test

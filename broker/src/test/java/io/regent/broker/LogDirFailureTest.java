@@ -3,6 +3,8 @@ package io.regent.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.manager.LogManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,15 +19,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Log directories of a running broker that fail. */
+/** Log directories and single logs that fail in a running broker. */
 class LogDirFailureTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int HEALTHY = 1;
@@ -99,6 +104,54 @@ class LogDirFailureTest {
                     .extracting(Node::id)
                     .containsExactly(HEALTHY);
         }
+    }
+
+    @Test
+    void aLogThatViolatesAnInvariantLosesItsLeadershipButNotItsFiles() throws Exception {
+        BrokerServer healthy = cluster.start(HEALTHY);
+        BrokerServer broken = cluster.start(BROKEN);
+        try (Admin admin = TestCluster.admin(healthy);
+                var producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", TestCluster.address(healthy)),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            create(admin, 2);
+            assertThat(send(producer, 0)).isZero();
+            PartitionLog log = BrokerParts.find(broken, LogManager.class)
+                    .getLog(new TopicPartition("orders", 0))
+                    .orElseThrow();
+            Path segment = log.store().active().log().file().toPath();
+            byte[] stored = Files.readAllBytes(segment);
+
+            // This stands for a bug that records an epoch which has not begun. The next append finds it.
+            log.assignEpochStartOffset(99, 1);
+
+            assertThat(send(producer, 0)).isEqualTo(1);
+            assertThat(send(producer, 1)).isZero();
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(partitions(admin))
+                            .extracting(TopicPartitionInfo::leader)
+                            .extracting(Node::id)
+                            .containsExactly(HEALTHY, BROKEN));
+            broken.shutdown();
+            assertThat(segment).hasBinaryContent(stored);
+
+            cluster.start(BROKEN);
+
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> partitions(admin).getFirst().isr().size() == 2);
+            assertThat(segment)
+                    .hasSameBinaryContentAs(
+                            cluster.logs(HEALTHY).resolve("orders-0").resolve(segment.getFileName()));
+        }
+    }
+
+    /** Returns the offset of the new record. */
+    private static long send(KafkaProducer<String, String> producer, int partition) throws Exception {
+        return producer.send(new ProducerRecord<>("orders", partition, "key", "value"))
+                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .offset();
     }
 
     /** Each partition has both brokers as replicas, and is led by the one that will fail. */

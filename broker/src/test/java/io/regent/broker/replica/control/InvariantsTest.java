@@ -76,6 +76,17 @@ class InvariantsTest {
     }
 
     @Test
+    void aLogStartThatViolatesTheOrderDeletesNothingAtTheNextStart() throws Exception {
+        LogFixture.forceLogStart(log, 7);
+        assertThatThrownBy(log::deleteOldSegments).hasMessageContaining("violated an invariant: log start 7");
+
+        stop();
+        start(6);
+
+        assertThat(LogFixture.values(log, log.logStartOffset())).containsExactly("a");
+    }
+
+    @Test
     void aRoleInAnOlderLeaderEpochIsAViolation() {
         assertThatThrownBy(() -> partition.makeFollower(state(2, 4, 60, List.of(2)), () -> log))
                 .hasMessageContaining("violated an invariant: the leader epoch would fall from 5 to 4");

@@ -157,4 +157,11 @@ public final class LogFixture {
     public static void roll(PartitionLog log) {
         log.store().onDisk("rolling a segment", () -> log.maintenance().roll(OptionalLong.empty()));
     }
+
+    /** Sets the log start without any check, as only a bug could. */
+    public static void forceLogStart(PartitionLog log, long offset) throws ReflectiveOperationException {
+        var watermarks = PartitionLog.class.getDeclaredField("watermarks");
+        watermarks.setAccessible(true);
+        ((Watermarks) watermarks.get(log)).moveLogStart(offset);
+    }
 }

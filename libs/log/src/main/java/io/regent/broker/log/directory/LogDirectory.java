@@ -187,8 +187,10 @@ public final class LogDirectory {
         unopened.forEach((topicPartition, origin) -> starts.put(topicPartition, origin.logStartOffset()));
         for (PartitionLog log : logs) {
             OptionalLong first = log.store().segments().firstSegmentBaseOffset();
-            if (first.isPresent() && log.logStartOffset() > first.getAsLong()) {
-                starts.put(log.topicPartition(), log.logStartOffset());
+            long start = log.logStartOffset();
+            // A start beyond the high watermark violates an invariant. After a restart it would delete records.
+            if (first.isPresent() && start > first.getAsLong() && start <= log.highWatermark()) {
+                starts.put(log.topicPartition(), start);
             }
         }
         logStarts.write(starts);

@@ -23,7 +23,6 @@ final class CommandReference {
     /** The headings of the shared groups of options, by the name of their mixin's class. */
     private static final Map<String, String> SHARED = Map.of(
             "ClientOptions", "Client options",
-            "ClusterAccess", "ZooKeeper options",
             "ClusterOptions", "Local options",
             "ReportFiles", "Report options");
 

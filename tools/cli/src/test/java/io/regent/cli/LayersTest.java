@@ -16,7 +16,6 @@ class LayersTest {
                         "io.regent.cli.completion",
                         "io.regent.cli.cluster",
                         "io.regent.cli.check",
-                        "io.regent.cli.operations",
                         "io.regent.cli.client",
                         "io.regent.cli.topic",
                         "io.regent.cli.group",

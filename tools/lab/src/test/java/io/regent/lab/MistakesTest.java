@@ -68,7 +68,7 @@ class MistakesTest {
             kafka-topics.sh --list            | did you mean topic?
             topic --list                      | did you mean the command list?
             topic create --topic orders       | give NAME without an option before it
-            consume a --zookeeper h:1         | did you mean --bootstrap-server?
+            consume a --broker-list h:1       | did you mean --bootstrap-server?
             cluster up --brokers              | --brokers needs a value: N
             cluster up --brokers --secure     | --brokers needs a value: N
             cluster up --port 1 --port 2      | --port is given more than once

@@ -7,6 +7,7 @@ import io.regent.common.ExceptionText;
 import io.regent.zk.client.ZkSecurity;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -101,6 +102,12 @@ public final class ClientSettings {
                                 + " must be one allowed login module, as in: MODULE required username=\"NAME\" password=\"PASSWORD\";");
             }
         }
+    }
+
+    public ClientSettings withBootstrap(List<String> addresses) {
+        Map<String, String> changed = new HashMap<>(keys);
+        changed.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, String.join(",", addresses));
+        return of(changed);
     }
 
     /** The settings for Kafka's clients. */

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +61,7 @@ public record Contact(String address, BrokerProbe probe, List<Node> brokers) imp
         for (String address : destination.addresses()) {
             attempts.put(
                     address,
-                    Background.start(() -> open(address, destination.settings(), timeout))
+                    Background.start(() -> open(address, destination.settings(), timeout, destination.clusterId()))
                             .thenAccept(contact -> {
                                 if (!first.complete(contact)) {
                                     contact.close();
@@ -90,10 +91,19 @@ public record Contact(String address, BrokerProbe probe, List<Node> brokers) imp
 
     /** @throws IOException unless a broker responds at the address, and knows its cluster */
     public static Contact open(String address, ClientSettings settings, Duration timeout) throws IOException {
+        return open(address, settings, timeout, Optional.empty());
+    }
+
+    private static Contact open(String address, ClientSettings settings, Duration timeout, Optional<String> clusterId)
+            throws IOException {
         BrokerProbe probe =
                 BrokerProbe.connect(Utils.getHost(address), Utils.getPort(address), settings, (int) timeout.toMillis());
         try {
-            List<Node> brokers = probe.metadata(List.of()).brokers().stream()
+            MetadataResponse metadata = probe.metadata(List.of());
+            if (clusterId.isPresent() && !clusterId.get().equals(metadata.clusterId())) {
+                throw new IOException("the broker belongs to another cluster");
+            }
+            List<Node> brokers = metadata.brokers().stream()
                     .sorted(Comparator.comparing(Node::id))
                     .toList();
             if (brokers.isEmpty()) {

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Shell;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.utils.Utils;
 
@@ -13,10 +14,19 @@ import org.apache.kafka.common.utils.Utils;
  * @param addresses each as host:port
  * @param expectedBrokers those that are known without asking the cluster, as a local cluster's are
  * @param options the options that select it, with a leading space, for commands that are suggested to the user
+ * @param clusterId present if the addresses were looked up, since on this host they may lead to another cluster
  */
 public record Destination(
-        List<String> addresses, ClientSettings settings, Set<Integer> expectedBrokers, String options) {
+        List<String> addresses,
+        ClientSettings settings,
+        Set<Integer> expectedBrokers,
+        String options,
+        Optional<String> clusterId) {
     private static final int MAX_PORT = 65_535;
+
+    public Destination(List<String> addresses, ClientSettings settings, Set<Integer> expectedBrokers, String options) {
+        this(addresses, settings, expectedBrokers, options, Optional.empty());
+    }
 
     /** @throws CommandFailure unless the text is a list of host:port, separated by commas */
     public static List<String> parseAddresses(String source, String text) {

@@ -126,12 +126,17 @@ public final class BrokerQueries {
         });
     }
 
-    private <T> Responses<T> query(Right needed, BiFunction<Admin, Integer, KafkaFuture<T>> request) {
-        Responses<T> responses = new Responses<>(new TreeMap<>(), new TreeMap<>());
-        List<String> addresses = brokers.values().stream()
+    /** The address of each broker that has a listener for the settings. */
+    List<String> addresses() {
+        return brokers.values().stream()
                 .flatMap(broker -> endpoint(broker).stream())
                 .map(BrokerQueries::address)
                 .toList();
+    }
+
+    private <T> Responses<T> query(Right needed, BiFunction<Admin, Integer, KafkaFuture<T>> request) {
+        Responses<T> responses = new Responses<>(new TreeMap<>(), new TreeMap<>());
+        List<String> addresses = addresses();
         if (addresses.isEmpty()) {
             return failAll(
                     "it has no " + settings.protocol() + " listener; give the clients' settings with --command-config");

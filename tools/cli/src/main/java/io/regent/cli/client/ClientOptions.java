@@ -6,6 +6,8 @@ import io.regent.admin.common.Shell;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.connect.Destination;
+import io.regent.admin.operations.Discovery;
+import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Output;
 import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.GivenOptions;
@@ -14,21 +16,29 @@ import io.regent.local.cluster.ClusterFiles;
 import io.regent.local.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options that select a cluster by its brokers, and {@code --json}. Filled by the command line; one thread. */
+/** The options that select a running cluster, and {@code --json}. Filled by the command line; one thread. */
 public final class ClientOptions {
     @Option(
             names = {"-b", "--bootstrap-server"},
             paramLabel = "HOST:PORT",
             description = "Brokers of the cluster, separated by commas (default: the local cluster).")
     private String bootstrap;
+
+    @Option(
+            names = "--zookeeper",
+            paramLabel = "CONNECT",
+            description = "The cluster's zookeeper.connect, with its chroot path if it has one.")
+    private String zooKeeper;
 
     @Option(
             names = "--dir",
@@ -58,12 +68,37 @@ public final class ClientOptions {
         spec.commandLine().getErr().println(spec.qualifiedName() + ": " + Printable.of(line));
     }
 
-    /** @throws CommandFailure if these options name a cluster beside {@code --zookeeper} */
-    public ClientSettings settingsForZooKeeper() {
-        if (bootstrap != null || directory != null) {
+    /** Warns if the command's {@code --rate} looks like bits, as 100Mb does. It is read as bytes. */
+    public void warnOfRateInBits() {
+        for (String rate : spec.findOption("--rate").originalStringValues()) {
+            if (rate.matches(".*[KMGT]i?b(/s)?")) {
+                spec.commandLine()
+                        .getErr()
+                        .println(spec.qualifiedName() + ": --rate " + Printable.of(rate)
+                                + " is read as bytes per second, not bits; divide it by 8 if you mean bits");
+            }
+        }
+    }
+
+    /** Whether an option names a cluster, or the settings to connect to a cluster. */
+    public boolean isGiven() {
+        return !asTyped(spec).isEmpty();
+    }
+
+    /** The settings of {@code --command-config}. */
+    public ClientSettings settings() {
+        return commandConfig.read().orElse(ClientSettings.NONE);
+    }
+
+    /** @throws CommandFailure if {@code --zookeeper} is empty, or the options name two clusters */
+    public Optional<String> zooKeeper() {
+        if (Stream.of(zooKeeper, bootstrap, directory).filter(Objects::nonNull).count() > 1) {
             throw new CommandFailure("give only one of --zookeeper, --bootstrap-server and --dir");
         }
-        return commandConfig.read().orElse(ClientSettings.NONE);
+        if (zooKeeper != null && zooKeeper.isBlank()) {
+            throw new CommandFailure("--zookeeper is empty; give host:port, with the chroot path if there is one");
+        }
+        return Optional.ofNullable(zooKeeper).map(String::strip);
     }
 
     /** @param local present if the destination is a local cluster */
@@ -71,38 +106,64 @@ public final class ClientOptions {
 
     /** @throws CommandFailure if the options name no cluster, or two */
     public Target target() {
-        if (bootstrap != null && directory != null) {
-            throw new CommandFailure("give either --bootstrap-server or --dir, not both");
+        if (zooKeeper().isPresent()) {
+            try (OperatedCluster cluster = openZooKeeper()) {
+                return new Target(Discovery.brokersOf(cluster, settings(), asTyped(spec)), Optional.empty());
+            }
         }
-        Optional<ClientSettings> given = commandConfig.read();
-        ClientSettings settings = given.orElse(ClientSettings.NONE);
-        String inFile = settings.kafka().get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
         if (bootstrap != null) {
-            return new Target(
-                    new Destination(
-                            Destination.parseAddresses("--bootstrap-server", bootstrap), settings, Set.of(), asTyped()),
-                    Optional.empty());
+            return brokersAt("--bootstrap-server", bootstrap);
         }
+        String inFile = settings().kafka().get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
         if (inFile != null && directory == null) {
-            return new Target(
-                    new Destination(
-                            Destination.parseAddresses("bootstrap.servers in --command-config", inFile),
-                            settings,
-                            Set.of(),
-                            asTyped()),
-                    Optional.empty());
+            return brokersAt("bootstrap.servers in --command-config", inFile);
         }
-        ClusterFiles files = LocalCluster.filesIn(Optional.ofNullable(directory));
-        LocalCluster local = LocalCluster.find(files)
-                .orElseThrow(() -> new CommandFailure("there is no cluster in " + files.directory()
-                        + "; name one with --bootstrap-server HOST:PORT or --dir, or start one with: " + upCommand()));
+        LocalCluster local = local();
         return new Target(
                 new Destination(
                         Splitter.on(',').splitToList(local.bootstrap()),
-                        given.orElseGet(local::clientSettings),
+                        commandConfig.read().orElseGet(local::clientSettings),
                         local.state().brokerPorts().keySet(),
-                        asTyped()),
+                        asTyped(spec)),
                 Optional.of(local));
+    }
+
+    private Target brokersAt(String source, String addresses) {
+        return new Target(
+                new Destination(Destination.parseAddresses(source, addresses), settings(), Set.of(), asTyped(spec)),
+                Optional.empty());
+    }
+
+    private LocalCluster local() {
+        ClusterFiles files = LocalCluster.filesIn(Optional.ofNullable(directory));
+        return LocalCluster.find(files)
+                .orElseThrow(() -> new CommandFailure("there is no cluster in " + files.directory()
+                        + "; name one with --bootstrap-server HOST:PORT, --zookeeper or --dir, or start one with: "
+                        + upCommand()));
+    }
+
+    /**
+     * Connects to ZooKeeper, and creates nothing there. Here {@code bootstrap.servers} in the settings chooses a
+     * listener, and never the cluster. The caller closes the result.
+     *
+     * @throws CommandFailure if there is no such cluster, or it cannot be reached
+     */
+    public OperatedCluster openZooKeeper() {
+        Optional<String> given = zooKeeper();
+        if (given.isPresent()) {
+            return OperatedCluster.open(given.get(), settings());
+        }
+        if (bootstrap != null) {
+            try (ClusterClient client = connect(RequestTimeout.DEFAULT)) {
+                return Discovery.zooKeeperOf(client);
+            }
+        }
+        LocalCluster local = local();
+        if (!local.state().hasZooKeeper()) {
+            throw new CommandFailure("the cluster in " + local.files().directory() + " has no ZooKeeper");
+        }
+        return OperatedCluster.open(
+                local.runningZooKeeperConnect(), commandConfig.read().orElseGet(local::clientSettings));
     }
 
     /**
@@ -132,7 +193,8 @@ public final class ClientOptions {
         return Shell.regent("cluster up" + GivenOptions.of(spec, "--dir"));
     }
 
-    private String asTyped() {
-        return GivenOptions.of(spec, "--bootstrap-server", "--dir", "--command-config");
+    /** The options that select the cluster of the running command, each with a leading space. */
+    public static String asTyped(CommandSpec running) {
+        return GivenOptions.of(running, "--bootstrap-server", "--zookeeper", "--dir", "--command-config");
     }
 }

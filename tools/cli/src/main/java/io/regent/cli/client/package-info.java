@@ -1,5 +1,5 @@
 /**
- * This package holds the options and the output that commands share which work as Kafka clients.
+ * This package holds the options and the output that the commands for a running cluster share.
  *
  * <p>Begin with {@code ClientOptions}.
  */

@@ -3,8 +3,8 @@ package io.regent.cli.maintenance;
 import io.regent.admin.maintenance.Verdict;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Output;
-import io.regent.cli.operations.BrokerIds;
-import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.client.BrokerIds;
+import io.regent.cli.client.ClientOptions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,11 +21,11 @@ final class CheckCommand implements Callable<Integer> {
     private BrokerIds brokers;
 
     @Mixin
-    private ClusterAccess access;
+    private ClientOptions access;
 
     @Override
     public Integer call() {
-        try (OperatedCluster cluster = access.open()) {
+        try (OperatedCluster cluster = access.openZooKeeper()) {
             Verdict verdict = Verdict.read(brokers.get(), cluster.read(), cluster);
             access.output().result(verdict.lines(), verdict.document().buildOrThrow());
             return Output.exitCode(verdict.isSafe());

@@ -9,8 +9,8 @@ import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.Polling;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.ProgressLine;
-import io.regent.cli.operations.BrokerIds;
-import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.client.BrokerIds;
+import io.regent.cli.client.ClientOptions;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
@@ -45,14 +45,14 @@ final class EnterCommand implements Callable<Integer> {
     private TimeoutOption timeout;
 
     @Mixin
-    private ClusterAccess access;
+    private ClientOptions access;
 
     private record Attempt(Verdict verdict, BrokerMarks before) {}
 
     @Override
     public Integer call() {
         Output output = access.output();
-        try (OperatedCluster cluster = access.open()) {
+        try (OperatedCluster cluster = access.openZooKeeper()) {
             Polling polling = timeout.start(output);
             requireRegentController(cluster.readAfterTakeover(output));
             Attempt attempt = cluster.update(

@@ -11,8 +11,8 @@ import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.Polling;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.ProgressLine;
-import io.regent.cli.operations.BrokerIds;
-import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.client.BrokerIds;
+import io.regent.cli.client.ClientOptions;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
@@ -47,13 +47,13 @@ final class LeaveCommand implements Callable<Integer> {
     private TimeoutOption timeout;
 
     @Mixin
-    private ClusterAccess access;
+    private ClientOptions access;
 
     @Override
     public Integer call() {
         Output output = access.output();
         SortedSet<Integer> ids = brokers.get();
-        try (OperatedCluster cluster = access.open()) {
+        try (OperatedCluster cluster = access.openZooKeeper()) {
             Polling polling = timeout.start(output);
             Set<Integer> released = cluster.update(stored -> unmark(ids, stored, cluster));
             // A drained broker may be retired, and has nothing to return to.

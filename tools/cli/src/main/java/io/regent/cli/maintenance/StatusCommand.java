@@ -7,7 +7,7 @@ import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.PlanReport;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.TextTable;
-import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.client.ClientOptions;
 import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.ClusterImage;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
         description = "Show which brokers are in maintenance or drained, and what each broker holds and leads.")
 final class StatusCommand implements Runnable {
     @Mixin
-    private ClusterAccess access;
+    private ClientOptions access;
 
     /** @param sinceMs the wall-clock time at which its maintenance began */
     private record Row(
@@ -93,7 +93,7 @@ final class StatusCommand implements Runnable {
     @Override
     public void run() {
         Output output = access.output();
-        try (OperatedCluster cluster = access.open()) {
+        try (OperatedCluster cluster = access.openZooKeeper()) {
             OperationZnodes.Stored stored = cluster.readAfterTakeover(output);
             ClusterImage image = cluster.imageWithoutSilentBrokers(stored.marks());
             List<Row> rows = ClusterBrokers.known(image).stream()

@@ -9,8 +9,8 @@ import io.regent.admin.replicas.ApplyReport;
 import io.regent.admin.replicas.PlanSubmission;
 import io.regent.admin.replicas.Reassignment;
 import io.regent.admin.replicas.ReassignmentReader;
+import io.regent.cli.client.ClientOptions;
 import io.regent.cli.common.UnitOptions;
-import io.regent.cli.operations.ClusterAccess;
 import io.regent.metadata.PlanHead;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class ApplyCommand implements Callable<Integer> {
     private RiskOptions risks;
 
     @Mixin
-    private ClusterAccess access;
+    private ClientOptions access;
 
     @Spec
     private CommandSpec spec;
@@ -80,7 +80,7 @@ final class ApplyCommand implements Callable<Integer> {
                 risks.accepted(),
                 output::note,
                 name -> CommandLines.replicas(spec, name));
-        try (OperatedCluster cluster = access.open()) {
+        try (OperatedCluster cluster = access.openZooKeeper()) {
             ApplyReport report = submission.submit(cluster, wanted);
             Optional<String> planId = report.plan().map(plan -> plan.head().id());
             boolean isComplete = report.approval().isComplete();

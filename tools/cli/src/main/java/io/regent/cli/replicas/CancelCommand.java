@@ -5,8 +5,8 @@ import io.regent.admin.operations.PlanReport;
 import io.regent.admin.operations.PlanWatch;
 import io.regent.admin.output.Output;
 import io.regent.admin.replicas.PlanControl;
+import io.regent.cli.client.ClientOptions;
 import io.regent.cli.common.UnitOptions;
-import io.regent.cli.operations.ClusterAccess;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.PlanHead;
 import java.time.Duration;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         })
 final class CancelCommand implements Callable<Integer> {
     @Mixin
-    private ClusterAccess access;
+    private ClientOptions access;
 
     @Option(
             names = "--timeout",
@@ -45,7 +45,7 @@ final class CancelCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Output output = access.output();
-        try (OperatedCluster cluster = access.open()) {
+        try (OperatedCluster cluster = access.openZooKeeper()) {
             Optional<PlanHead> cancelled = PlanControl.change(
                     cluster,
                     head -> head.withCommand(PlanHead.Command.CANCEL)

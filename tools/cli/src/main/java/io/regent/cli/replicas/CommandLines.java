@@ -1,7 +1,7 @@
 package io.regent.cli.replicas;
 
 import io.regent.admin.common.Shell;
-import io.regent.cli.common.GivenOptions;
+import io.regent.cli.client.ClientOptions;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,7 +14,6 @@ final class CommandLines {
     static String replicas(CommandSpec running, String... words) {
         return Stream.of(words)
                 .map(Shell::quoted)
-                .collect(Collectors.joining(
-                        " ", "regent replicas ", GivenOptions.of(running, "--zookeeper", "--dir", "--command-config")));
+                .collect(Collectors.joining(" ", "regent replicas ", ClientOptions.asTyped(running)));
     }
 }

@@ -6,7 +6,7 @@ import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.output.Output;
-import io.regent.cli.operations.BrokerIds;
+import io.regent.cli.client.BrokerIds;
 import io.regent.common.Printable;
 import io.regent.controller.core.planner.Goal;
 import io.regent.controller.core.planner.Layout;

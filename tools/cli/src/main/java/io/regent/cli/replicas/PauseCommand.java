@@ -3,7 +3,7 @@ package io.regent.cli.replicas;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.PlanReport;
 import io.regent.admin.replicas.PlanControl;
-import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.client.ClientOptions;
 import io.regent.metadata.PlanHead;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -12,11 +12,11 @@ import picocli.CommandLine.Mixin;
 @Command(name = "pause", description = "Let no further move of the plan begin. Running moves finish.")
 final class PauseCommand implements Runnable {
     @Mixin
-    private ClusterAccess access;
+    private ClientOptions access;
 
     @Override
     public void run() {
-        try (OperatedCluster cluster = access.open()) {
+        try (OperatedCluster cluster = access.openZooKeeper()) {
             String outcome = PlanControl.change(
                             cluster,
                             head -> PlanControl.requireNotCancelled(head).withCommand(PlanHead.Command.PAUSE))

@@ -4,8 +4,8 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.replicas.JsonFile;
 import io.regent.admin.replicas.PlanInput;
 import io.regent.admin.replicas.PlanWriter;
+import io.regent.cli.client.ClientOptions;
 import io.regent.cli.common.UnitOptions;
-import io.regent.cli.operations.ClusterAccess;
 import io.regent.common.Printable;
 import io.regent.controller.core.planner.Goal;
 import io.regent.controller.core.planner.Planner;
@@ -52,7 +52,7 @@ final class PlanCommand implements Callable<Integer> {
     private PlanSource source;
 
     @Mixin
-    private ClusterAccess access;
+    private ClientOptions access;
 
     @Spec
     private CommandSpec spec;

@@ -8,7 +8,7 @@ import io.regent.admin.replicas.PlanInput;
 import io.regent.admin.replicas.ReassignmentReader;
 import io.regent.admin.replicas.Sizes;
 import io.regent.admin.replicas.SizesReader;
-import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.client.ClientOptions;
 import io.regent.common.Printable;
 import io.regent.controller.core.planner.Goal;
 import io.regent.controller.core.planner.Layout;
@@ -63,14 +63,14 @@ final class PlanSource {
     }
 
     /** @throws CommandFailure if the options contradict each other, or what they name cannot be read */
-    PlanInput load(ClusterAccess access, Set<Integer> drain, Goal.Measure measure) {
+    PlanInput load(ClientOptions access, Set<Integer> drain, Goal.Measure measure) {
         requireConsistent(access, measure);
         Optional<Sizes> given = Optional.ofNullable(sizes).map(SizesReader::read);
         PlanInput loaded = from == null ? ofCluster(access, drain, measure) : ofFile(drain);
         return given.map(each -> withSizes(loaded, each)).orElse(loaded);
     }
 
-    private void requireConsistent(ClusterAccess access, Goal.Measure measure) {
+    private void requireConsistent(ClientOptions access, Goal.Measure measure) {
         if (from == null) {
             if (brokers != null) {
                 throw new CommandFailure(
@@ -78,7 +78,7 @@ final class PlanSource {
             }
         } else if (access.isGiven()) {
             throw new CommandFailure(
-                    "--from plans without a cluster; leave out --zookeeper, --dir and --command-config");
+                    "--from plans without a cluster; leave out --zookeeper, --bootstrap-server, --dir and --command-config");
         } else if (brokers == null) {
             throw new CommandFailure("--from needs --brokers, such as 1,2,3 or with racks 1:a,2:a,3:b");
         } else if (measure == Goal.Measure.SIZE && sizes == null) {
@@ -94,8 +94,8 @@ final class PlanSource {
         return new PlanInput(layout.with(drain, Layout.State.DRAINED), new TreeSet<>(drain), List.of());
     }
 
-    private PlanInput ofCluster(ClusterAccess access, Set<Integer> drain, Goal.Measure measure) {
-        try (OperatedCluster cluster = access.open()) {
+    private PlanInput ofCluster(ClientOptions access, Set<Integer> drain, Goal.Measure measure) {
+        try (OperatedCluster cluster = access.openZooKeeper()) {
             return PlanInput.read(cluster, drain, measure, sizes == null);
         }
     }

@@ -4,8 +4,8 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
 import io.regent.admin.operations.ClusterBrokers;
 import io.regent.admin.operations.OperatedCluster;
-import io.regent.cli.operations.BrokerIds;
-import io.regent.cli.operations.ClusterAccess;
+import io.regent.cli.client.BrokerIds;
+import io.regent.cli.client.ClientOptions;
 import io.regent.metadata.BrokerMarks;
 import java.util.List;
 import java.util.SortedSet;
@@ -19,12 +19,12 @@ final class ReleaseCommand implements Runnable {
     private BrokerIds brokers;
 
     @Mixin
-    private ClusterAccess access;
+    private ClientOptions access;
 
     @Override
     public void run() {
         SortedSet<Integer> ids = brokers.get();
-        try (OperatedCluster cluster = access.open()) {
+        try (OperatedCluster cluster = access.openZooKeeper()) {
             BrokerMarks before = ClusterBrokers.release(ids, cluster);
             List<String> lines = ids.stream()
                     .map(id -> "Broker " + id

@@ -6,8 +6,8 @@ import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.PlanRate;
 import io.regent.admin.operations.PlanReport;
 import io.regent.admin.replicas.PlanControl;
+import io.regent.cli.client.ClientOptions;
 import io.regent.cli.common.UnitOptions;
-import io.regent.cli.operations.ClusterAccess;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.PlanHead;
 import java.util.Optional;
@@ -23,7 +23,7 @@ import picocli.CommandLine.TypeConversionException;
         description = "Continue a paused plan, or change the rate or the protections of a running one.")
 final class ResumeCommand implements Runnable {
     @Mixin
-    private ClusterAccess access;
+    private ClientOptions access;
 
     @Option(
             names = "--rate",
@@ -39,7 +39,7 @@ final class ResumeCommand implements Runnable {
     public void run() {
         Optional<OptionalLong> limit = Optional.ofNullable(rate).map(ResumeCommand::limit);
         access.warnOfRateInBits();
-        try (OperatedCluster cluster = access.open()) {
+        try (OperatedCluster cluster = access.openZooKeeper()) {
             Optional<PlanHead> resumed = PlanControl.change(
                     cluster,
                     head -> PlanControl.requireNotCancelled(head)

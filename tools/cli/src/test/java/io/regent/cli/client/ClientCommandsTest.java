@@ -416,7 +416,7 @@ class ClientCommandsTest {
             delimiter = '|',
             value = {
                 "topic list --dir DIR/none                     | start one with: regent cluster up --dir DIR/none",
-                "topic list --dir DIR -b 127.0.0.1:PORT        | not both",
+                "topic list --dir DIR -b 127.0.0.1:PORT        | only one of",
                 "topic list -b localhost                       | must be HOST:PORT",
                 "group list -b 127.0.0.1:PORT                  | cannot reach a broker at 127.0.0.1:PORT (Connection refused)",
                 "produce t -b 127.0.0.1:PORT                   | cannot reach a broker",

@@ -35,6 +35,7 @@ public final class CommandCluster implements AutoCloseable {
     private static final int TICK_MS = 3_000;
 
     private final Path directory;
+    private final String chroot;
     private final InProcessServer server;
     private final Map<Integer, Integer> ports = new TreeMap<>();
     private final Map<Integer, BrokerServer> brokers = new TreeMap<>();
@@ -59,6 +60,11 @@ public final class CommandCluster implements AutoCloseable {
 
     /** Brokers 1 to {@code count}, with {@code min.insync.replicas=2}. */
     public CommandCluster(Path directory, int count) throws Exception {
+        this(directory, count, "");
+    }
+
+    public CommandCluster(Path directory, int count, String chroot) throws Exception {
+        this.chroot = chroot;
         this.directory = directory;
         server = InProcessServer.start(
                 TestPorts.next(), Files.createDirectories(directory.resolve("zookeeper")), TICK_MS, Map.of());
@@ -70,7 +76,7 @@ public final class CommandCluster implements AutoCloseable {
     }
 
     public String connect() {
-        return server.connectString();
+        return server.connectString() + chroot;
     }
 
     public Map<String, Object> clientSettings() {

@@ -118,6 +118,12 @@ public final class ClusterZnodes {
                                 ClusterIdZnode.decode(znode.map(Znode::data).orElse(null)))));
     }
 
+    /** The cluster's id; empty before its first start. */
+    public CompletableFuture<Optional<String>> clusterId() {
+        return RetriedCall.call(session, handle -> handle.read(ClusterIdZnode.PATH))
+                .thenApply(found -> found.map(znode -> decoded(() -> ClusterIdZnode.decode(znode.data()))));
+    }
+
     private static CompletableFuture<Void> createParents(ZkHandle handle, String path) {
         return Calls.createMissing(handle, List.of(path.substring(0, path.lastIndexOf('/'))));
     }

@@ -1,4 +1,4 @@
-package io.regent.cli.operations;
+package io.regent.cli.client;
 
 import com.google.common.primitives.Ints;
 import io.regent.admin.common.CommandFailure;

@@ -1,0 +1,98 @@
+package io.regent.admin.operations;
+
+import com.google.common.collect.Lists;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ClientSettings;
+import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.connect.Contact;
+import io.regent.admin.connect.Destination;
+import io.regent.controller.zk.shared.ClusterZnodes;
+import io.regent.metadata.BrokerRegistration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+
+/**
+ * Finds a cluster's brokers from its ZooKeeper, and its ZooKeeper from a broker. Both ways compare the cluster's id,
+ * because an address such as localhost:2181 means something else on the command's host. Stateless.
+ */
+public final class Discovery {
+    private static final String KEY = "zookeeper.connect";
+
+    private Discovery() {}
+
+    /** @throws CommandFailure if no registered broker has a listener for these settings */
+    public static Destination brokersOf(OperatedCluster cluster, ClientSettings settings, String options) {
+        SortedMap<Integer, BrokerRegistration> brokers = new TreeMap<>();
+        cluster.await(new ClusterZnodes(cluster.session()).brokers()).forEach(each -> brokers.put(each.id(), each));
+        if (brokers.isEmpty()) {
+            throw new CommandFailure("this command needs a running broker, and none is registered in ZooKeeper");
+        }
+        List<String> addresses = new BrokerQueries(settings, brokers).addresses();
+        if (addresses.isEmpty()) {
+            throw new CommandFailure("no broker has a listener for " + settings.protocol()
+                    + "; give the clients' settings with --command-config");
+        }
+        return new Destination(addresses, settings, Set.of(), options, idOf(cluster));
+    }
+
+    /**
+     * The caller closes the result, which queries brokers on the same listener as the client.
+     *
+     * @throws CommandFailure if the broker does not name its ZooKeeper, or that cannot be used from this host
+     */
+    public static OperatedCluster zooKeeperOf(ClusterClient client) {
+        Optional<String> id =
+                Optional.ofNullable(client.contact().metadata(List.of()).clusterId());
+        ClientSettings settings = client.destination()
+                .settings()
+                .withBootstrap(Lists.transform(client.contact().brokers(), Contact::addressOf));
+        try {
+            return open(connectString(client), settings, id);
+        } catch (CommandFailure e) {
+            throw new CommandFailure(
+                    "this command needs ZooKeeper, and cannot reach it through a broker (" + e.getMessage()
+                            + "); give --zookeeper instead of --bootstrap-server",
+                    e);
+        }
+    }
+
+    private static String connectString(ClusterClient client) {
+        List<Node> brokers = client.contact().brokers();
+        // Another broker than the one that has responded may hang.
+        Node broker = brokers.stream()
+                .filter(each -> Contact.addressOf(each).equals(client.address()))
+                .findFirst()
+                .orElse(brokers.getFirst());
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
+        var request = client.admin().describeConfigs(List.of(resource)).values().get(resource);
+        ConfigEntry entry = client.await(request, "read the settings of broker " + broker.id())
+                .get(KEY);
+        if (entry == null || entry.value() == null || entry.value().isBlank()) {
+            throw new CommandFailure("broker " + broker.id() + " shows no " + KEY + ", as in a KRaft cluster");
+        }
+        return entry.value().strip();
+    }
+
+    private static OperatedCluster open(String connect, ClientSettings settings, Optional<String> id) {
+        OperatedCluster cluster = OperatedCluster.open(connect, settings);
+        try {
+            if (!idOf(cluster).equals(id)) {
+                throw new CommandFailure("from this host, " + KEY + "=" + connect + " leads to another cluster");
+            }
+            return cluster;
+        } catch (RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private static Optional<String> idOf(OperatedCluster cluster) {
+        return cluster.await(new ClusterZnodes(cluster.session()).clusterId());
+    }
+}

@@ -2,6 +2,7 @@ package io.regent.admin.check;
 
 import com.google.common.collect.ImmutableMap;
 import io.regent.admin.output.JsonText;
+import io.regent.admin.output.JsonValues;
 import io.regent.common.Printable;
 import io.regent.controller.election.fitness.Finding;
 import io.regent.controller.election.fitness.Finding.Level;
@@ -73,18 +74,8 @@ public record Report(List<Finding> findings) {
     }
 
     private static Map<String, Object> fields(Finding finding) {
-        return ImmutableMap.of(
-                "code",
-                finding.code(),
-                "level",
-                finding.level().name(),
-                "message",
-                finding.message(),
-                "key",
-                finding.key(),
-                "nodes",
-                finding.nodes(),
-                "remedy",
-                finding.remedy());
+        Map<String, Object> fields = JsonValues.fields(finding);
+        fields.put("level", finding.level().name());
+        return fields;
     }
 }

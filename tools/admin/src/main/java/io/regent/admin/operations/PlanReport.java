@@ -241,17 +241,9 @@ public record PlanReport(
 
     private Map<String, Object> healingDocument(int id) {
         HealingReport.DeadBroker broker = healing.dead().get(id);
-        return ImmutableMap.of(
-                "id",
-                id,
-                "directory",
-                broker.isDirectory(),
-                "replicas",
-                broker.replicas(),
-                "dueMs",
-                broker.dueMs(),
-                "state",
-                JsonValues.word(broker.verdict()));
+        record Healing(int id, boolean directory, int replicas, long dueMs, String state) {}
+        return JsonValues.fields(new Healing(
+                id, broker.isDirectory(), broker.replicas(), broker.dueMs(), JsonValues.word(broker.verdict())));
     }
 
     /** The active controller, for a document. */

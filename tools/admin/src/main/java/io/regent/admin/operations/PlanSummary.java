@@ -3,8 +3,8 @@ package io.regent.admin.operations;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import io.regent.admin.output.JsonValues;
+import io.regent.admin.output.Output;
 import io.regent.metadata.ForeignRate;
-import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanStatus;
@@ -132,7 +132,7 @@ public record PlanSummary(
     }
 
     private static Map<String, Object> running(PlanStatus.Running move, OlderNames older) {
-        return about(move.partition())
+        return Output.about(move.partition())
                 .put("from", move.from())
                 .put("to", move.to())
                 .put("source", Optional.of(move.leader()).filter(id -> id != PartitionState.NO_LEADER))
@@ -144,7 +144,7 @@ public record PlanSummary(
     }
 
     private static Map<String, Object> waiting(PlanStatus.Waiting waiting, OlderNames older) {
-        return about(waiting.example())
+        return Output.about(waiting.example())
                 .putAll(onlyInCommands(older, "example", waiting.example()))
                 .put("moves", waiting.moves())
                 .put("reason", waiting.reason())
@@ -152,16 +152,10 @@ public record PlanSummary(
     }
 
     private static Map<String, Object> skipped(PlanStatus.Skipped skipped) {
-        return about(skipped.partition()).put("reason", skipped.reason()).buildOrThrow();
+        return Output.about(skipped.partition()).put("reason", skipped.reason()).buildOrThrow();
     }
 
     private static Map<String, Object> onlyInCommands(OlderNames older, String name, Object value) {
         return older == OlderNames.OF_COMMANDS ? Map.of(name, value) : Map.of();
-    }
-
-    private static ImmutableMap.Builder<String, Object> about(PartitionId partition) {
-        return ImmutableMap.<String, Object>builder()
-                .put("topic", partition.topic())
-                .put("partition", partition.partition());
     }
 }

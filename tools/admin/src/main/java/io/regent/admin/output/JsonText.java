@@ -7,18 +7,30 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.Map;
 
-/** Writes the documents of {@code --json}, in ASCII. Stateless. */
+/** Writes the documents of {@code --json}. Stateless. */
 public final class JsonText {
     private JsonText() {}
 
     /**
+     * The document in ASCII, which every terminal shows.
+     *
      * @param document maps, collections, numbers, booleans and optionals (empty is null); any other value is written as
      *     its text
      */
     public static String of(Map<String, ?> document) {
+        return text(document, '~');
+    }
+
+    /** Like {@link #of}, for a file in UTF-8. */
+    public static String inUnicode(Object document) {
+        return text(document, 0);
+    }
+
+    /** @param highestUnescaped 0 for no limit */
+    private static String text(Object document, int highestUnescaped) {
         StringWriter text = new StringWriter();
         try (JsonGenerator generator = new JsonFactory().createGenerator(text).useDefaultPrettyPrinter()) {
-            generator.setHighestNonEscapedChar('~');
+            generator.setHighestNonEscapedChar(highestUnescaped);
             JsonValues.write(generator, document);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -5,6 +5,7 @@ import io.regent.admin.common.Units;
 import io.regent.admin.operations.ClusterBrokers;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.PlanReport;
+import io.regent.admin.output.JsonValues;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.TextTable;
 import io.regent.cli.client.ClientOptions;
@@ -16,7 +17,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -30,12 +30,16 @@ final class StatusCommand implements Runnable {
     @Mixin
     private ClientOptions access;
 
-    /** @param sinceMs the wall-clock time at which its maintenance began */
+    /**
+     * Its components are the fields of the JSON.
+     *
+     * @param maintenanceSinceMs the wall-clock time at which its maintenance began
+     */
     private record Row(
             int id,
-            boolean isLive,
-            Optional<Long> sinceMs,
-            boolean isDrained,
+            boolean live,
+            Optional<Long> maintenanceSinceMs,
+            boolean drained,
             int replicas,
             long inSync,
             long leaders) {
@@ -61,32 +65,15 @@ final class StatusCommand implements Runnable {
         String[] cells() {
             return new String[] {
                 Integer.toString(id),
-                isLive ? "live" : "down",
-                sinceMs.map(ms -> "since " + Instant.ofEpochMilli(ms).truncatedTo(ChronoUnit.SECONDS))
+                live ? "live" : "down",
+                maintenanceSinceMs
+                        .map(ms -> "since " + Instant.ofEpochMilli(ms).truncatedTo(ChronoUnit.SECONDS))
                         .orElse("no"),
-                !isDrained ? "no" : replicas == 0 ? "yes" : "draining, " + Units.number(replicas) + " left",
+                !drained ? "no" : replicas == 0 ? "yes" : "draining, " + Units.number(replicas) + " left",
                 Units.number(replicas),
                 Units.number(inSync),
                 Units.number(leaders)
             };
-        }
-
-        Map<String, Object> document() {
-            return ImmutableMap.of(
-                    "id",
-                    id,
-                    "live",
-                    isLive,
-                    "maintenanceSinceMs",
-                    sinceMs,
-                    "drained",
-                    isDrained,
-                    "replicas",
-                    replicas,
-                    "inSync",
-                    inSync,
-                    "leaders",
-                    leaders);
         }
     }
 
@@ -109,7 +96,7 @@ final class StatusCommand implements Runnable {
                             "controller",
                             PlanReport.controller(stored),
                             "brokers",
-                            rows.stream().map(Row::document).toList(),
+                            rows.stream().map(JsonValues::fields).toList(),
                             "unreadable",
                             stored.unreadable()));
         }

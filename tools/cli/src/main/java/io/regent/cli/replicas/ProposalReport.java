@@ -211,7 +211,7 @@ record ProposalReport(PlanInput source, Goal goal, Proposal proposal, long bytes
                 "leavesGoalUnmet",
                 problem.leavesGoalUnmet(),
                 "partitions",
-                Lists.transform(problem.partitions(), each -> Output.about(each).buildOrThrow()));
+                Output.partitions(problem.partitions()));
     }
 
     private Layout.Broker broker(int id) {

@@ -1,19 +1,26 @@
 package io.regent.lab.report;
 
+import com.google.common.collect.ForwardingMap;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** A JSON object whose fields keep their order. Immutable. */
-public final class Fields {
+public final class Fields extends ForwardingMap<String, Object> {
 
     public static final Fields NONE = new Fields(Map.of());
 
-    final Map<String, Object> values;
+    private final Map<String, Object> values;
 
     private Fields(Map<String, Object> values) {
-        this.values = values;
+        this.values = Collections.unmodifiableMap(values);
+    }
+
+    @Override
+    protected Map<String, Object> delegate() {
+        return values;
     }
 
     public static Fields of(String key, Object value) {

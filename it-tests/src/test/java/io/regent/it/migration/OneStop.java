@@ -5,7 +5,7 @@ import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.it.fixtures.Settings;
 import io.regent.local.cluster.NodeName;
-import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.node.NodeStarter;
 import io.regent.testing.TestPorts;
 import java.nio.file.Path;
@@ -153,7 +153,7 @@ final class OneStop implements AutoCloseable {
     }
 
     void awaitBrokers() {
-        new Readiness(cluster.local(), ClientSettings.of(cluster.clientSettings()), START_TIMEOUT.toMillis())
+        new NodeReadiness(cluster.local(), ClientSettings.of(cluster.clientSettings()), START_TIMEOUT.toMillis())
                 .awaitBrokers(cluster.local().brokers());
     }
 

@@ -66,7 +66,7 @@ public final class Verification {
         return Sets.filter(exported.brokers(), id -> metadata.brokers().find(id) == null);
     }
 
-    public void compare(RunningCluster cluster, MetadataResponseData metadata, long nowMs) {
+    public void compare(ReportedCluster cluster, MetadataResponseData metadata, long nowMs) {
         compareTopics(metadata);
         compareFeatures(cluster.features());
         compareSettings(settings(cluster, metadata), metadata);
@@ -137,7 +137,7 @@ public final class Verification {
                         Problem.DIFFERENT, "feature " + feature.name() + " is below level " + feature.featureLevel()));
     }
 
-    private List<ConfigRecord> settings(RunningCluster cluster, MetadataResponseData metadata) {
+    private List<ConfigRecord> settings(ReportedCluster cluster, MetadataResponseData metadata) {
         List<String> topics = exported.all(TopicRecord.class)
                 .map(TopicRecord::name)
                 .filter(name -> metadata.topics().find(name) != null)

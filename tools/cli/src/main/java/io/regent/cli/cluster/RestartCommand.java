@@ -5,7 +5,7 @@ import io.regent.cli.common.UnitOptions;
 import io.regent.local.cluster.ClusterLock;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
-import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.cluster.Target;
 import io.regent.local.process.ProcessState;
 import java.io.PrintWriter;
@@ -101,6 +101,6 @@ final class RestartCommand implements Runnable {
     }
 
     private void awaitInSync(LocalCluster cluster, List<NodeName> nodes) {
-        nodes.stream().filter(NodeName::isBroker).forEach(new Readiness(cluster, timeout.toMillis())::awaitInSync);
+        nodes.stream().filter(NodeName::isBroker).forEach(new NodeReadiness(cluster, timeout.toMillis())::awaitInSync);
     }
 }

@@ -4,7 +4,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.local.cluster.ClusterLock;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
-import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.cluster.Target;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class StartCommand implements Runnable {
     static void start(LocalCluster cluster, List<NodeName> nodes, PrintWriter out) {
         cluster.requireFreePorts(nodes);
         long startedNanos = System.nanoTime();
-        Readiness readiness = new Readiness(cluster, ClusterOptions.START_TIMEOUT_MS);
+        NodeReadiness readiness = new NodeReadiness(cluster, ClusterOptions.START_TIMEOUT_MS);
         List<NodeName> brokers = nodes.stream().filter(NodeName::isBroker).toList();
         if (brokers.size() < nodes.size()) {
             List<NodeName> servers =

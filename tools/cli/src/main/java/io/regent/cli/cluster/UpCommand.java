@@ -10,7 +10,7 @@ import io.regent.local.cluster.ClusterOverrides;
 import io.regent.local.cluster.ClusterState;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
-import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.cluster.SettingChanges;
 import io.regent.local.cluster.SettingsCheck;
 import io.regent.local.node.ClassArchive;
@@ -261,7 +261,7 @@ final class UpCommand implements Runnable {
                         ", ",
                         missing.stream().map(cluster.state()::displayNameOf).toList()) + " in "
                 + cluster.files().directory());
-        Readiness readiness = new Readiness(cluster, ClusterOptions.START_TIMEOUT_MS);
+        NodeReadiness readiness = new NodeReadiness(cluster, ClusterOptions.START_TIMEOUT_MS);
         missing.stream().filter(node -> !node.isBroker()).forEach(cluster::start);
         readiness.awaitZooKeeper();
         cluster.registerUsers();

@@ -1,6 +1,6 @@
 package io.regent.cli.maintenance;
 
-import io.regent.admin.maintenance.Verdict;
+import io.regent.admin.maintenance.StopVerdict;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Output;
 import io.regent.cli.client.BrokerIds;
@@ -26,7 +26,7 @@ final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (OperatedCluster cluster = access.openZooKeeper()) {
-            Verdict verdict = Verdict.read(brokers.get(), cluster.read(), cluster);
+            StopVerdict verdict = StopVerdict.read(brokers.get(), cluster.read(), cluster);
             access.output().result(verdict.lines(), verdict.document().buildOrThrow());
             return Output.exitCode(verdict.isSafe());
         }

@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.maintenance.Handover;
-import io.regent.admin.maintenance.Verdict;
+import io.regent.admin.maintenance.StopVerdict;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.Polling;
 import io.regent.admin.output.Output;
@@ -47,7 +47,7 @@ final class EnterCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions access;
 
-    private record Attempt(Verdict verdict, BrokerMarks before) {}
+    private record Attempt(StopVerdict verdict, BrokerMarks before) {}
 
     @Override
     public Integer call() {
@@ -57,7 +57,7 @@ final class EnterCommand implements Callable<Integer> {
             requireRegentController(cluster.readAfterTakeover(output));
             Attempt attempt = cluster.update(
                     stored -> checkAndMark(stored, cluster).map(found -> new Attempt(found, stored.marks())));
-            Verdict verdict = attempt.verdict();
+            StopVerdict verdict = attempt.verdict();
             if (!admits(verdict)) {
                 return refuse(verdict, output);
             }
@@ -67,9 +67,9 @@ final class EnterCommand implements Callable<Integer> {
                     () -> handover(cluster, progress), found -> found.pending().isEmpty());
             // A move may have begun between the check and the mark. The controller begins no unsafe move once it knows
             // the mark.
-            Verdict latest = force || !handover.pending().isEmpty()
+            StopVerdict latest = force || !handover.pending().isEmpty()
                     ? verdict
-                    : Verdict.read(brokers.get(), cluster.read(), cluster);
+                    : StopVerdict.read(brokers.get(), cluster.read(), cluster);
             if (!admits(latest)) {
                 Set<Integer> added = Sets.difference(
                         brokers.get(), attempt.before().maintenance().keySet());
@@ -83,7 +83,7 @@ final class EnterCommand implements Callable<Integer> {
         }
     }
 
-    private static int refuse(Verdict verdict, Output output) {
+    private static int refuse(StopVerdict verdict, Output output) {
         List<String> lines = new ArrayList<>(verdict.lines());
         lines.add(
                 "Refused; no mark was changed. Try again when the other replicas are in sync and out of maintenance, or give --force.");
@@ -99,13 +99,13 @@ final class EnterCommand implements Callable<Integer> {
         }
     }
 
-    private boolean admits(Verdict verdict) {
+    private boolean admits(StopVerdict verdict) {
         return force || verdict.isSafe();
     }
 
     /** The write fails if another operator has changed the marks that the check relied on. */
-    private Optional<Verdict> checkAndMark(OperationZnodes.Stored stored, OperatedCluster cluster) {
-        Verdict verdict = Verdict.read(brokers.get(), stored, cluster);
+    private Optional<StopVerdict> checkAndMark(OperationZnodes.Stored stored, OperatedCluster cluster) {
+        StopVerdict verdict = StopVerdict.read(brokers.get(), stored, cluster);
         boolean conflicts = admits(verdict)
                 && !cluster.setMarks(
                         stored, stored.marks().withMaintenance(verdict.brokers(), System.currentTimeMillis()));
@@ -146,7 +146,7 @@ final class EnterCommand implements Callable<Integer> {
         return lines;
     }
 
-    private static Map<String, Object> document(Verdict verdict, boolean isMarked, Handover handover) {
+    private static Map<String, Object> document(StopVerdict verdict, boolean isMarked, Handover handover) {
         return verdict.document()
                 .put("marked", isMarked)
                 .put("notMoved", Output.partitions(handover.pending()))

@@ -7,7 +7,7 @@ import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
 import io.regent.migration.Export;
 import io.regent.migration.Problem;
-import io.regent.migration.RunningCluster;
+import io.regent.migration.ReportedCluster;
 import io.regent.migration.StepReport;
 import io.regent.migration.Verification;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ final class VerifyCommand implements Callable<Integer> {
         Output output = options.output();
         StepReport report;
         try (ClusterClient client = options.connect(RequestTimeout.DEFAULT)) {
-            report = compare(export, new RunningCluster(client), output);
+            report = compare(export, new ReportedCluster(client), output);
         }
         report.count(export.snapshot());
         return report.print(
@@ -58,7 +58,7 @@ final class VerifyCommand implements Callable<Integer> {
                 "The cluster " + (report.hasErrors() ? "does not match" : "matches") + " export " + export.id() + ".");
     }
 
-    private StepReport compare(Export export, RunningCluster cluster, Output output) {
+    private StepReport compare(Export export, ReportedCluster cluster, Output output) {
         StepReport report = new StepReport();
         String clusterId = cluster.metadata().clusterId();
         if (!export.header().clusterId().equals(clusterId)) {

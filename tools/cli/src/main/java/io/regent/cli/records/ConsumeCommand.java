@@ -151,7 +151,7 @@ public final class ConsumeCommand implements Runnable {
     @Override
     public void run() {
         Position start = start();
-        Reading.Limits limits = limits();
+        ConsumeLoop.Limits limits = limits();
         Function<ConsumerRecord<byte[], byte[]>, byte[]> format = format();
         RecordOutput out = output.get();
         CountDownLatch ended = new CountDownLatch(1);
@@ -162,7 +162,7 @@ public final class ConsumeCommand implements Runnable {
             Consumer<byte[], byte[]> consumer = newConsumer(cluster, start);
             try (CleanUp onSignal = new CleanUp("consume-commit", () -> stop(out, ended))) {
                 try {
-                    read(consumer, wanted, start, new Reading(consumer, group != null, limits, format, out));
+                    read(consumer, wanted, start, new ConsumeLoop(consumer, group != null, limits, format, out));
                 } catch (KafkaException e) {
                     throw failure(e, cluster.destination());
                 } finally {
@@ -193,7 +193,7 @@ public final class ConsumeCommand implements Runnable {
         return start;
     }
 
-    private Reading.Limits limits() {
+    private ConsumeLoop.Limits limits() {
         if (maxRecords < 1) {
             throw new CommandFailure("--max-messages must be at least 1, not " + maxRecords);
         }
@@ -205,7 +205,7 @@ public final class ConsumeCommand implements Runnable {
         Optional<Position> end = Optional.ofNullable(until)
                 .filter(given -> !(exitAtEnd && given.isAfter(Instant.now())))
                 .or(() -> exitAtEnd ? Optional.of(Position.BeforeEnd.END) : Optional.empty());
-        return new Reading.Limits(maxRecords, end, Optional.ofNullable(timeout));
+        return new ConsumeLoop.Limits(maxRecords, end, Optional.ofNullable(timeout));
     }
 
     private Function<ConsumerRecord<byte[], byte[]>, byte[]> format() {
@@ -241,14 +241,15 @@ public final class ConsumeCommand implements Runnable {
                 () -> new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
     }
 
-    private void read(Consumer<byte[], byte[]> consumer, List<TopicPartition> wanted, Position start, Reading reading) {
+    private void read(
+            Consumer<byte[], byte[]> consumer, List<TopicPartition> wanted, Position start, ConsumeLoop reading) {
         if (group == null) {
             consumer.assign(wanted);
         } else {
             consumer.subscribe(List.of(topic), reading);
         }
         if (!isResetPolicy(start)) {
-            start.reachedIn(LogRanges.read(consumer, wanted, Reading.REQUEST_TIMEOUT), Instant.now())
+            start.reachedIn(LogRanges.read(consumer, wanted, ConsumeLoop.REQUEST_TIMEOUT), Instant.now())
                     .forEach(consumer::seek);
         }
         reading.run(
@@ -282,7 +283,7 @@ public final class ConsumeCommand implements Runnable {
             out.close();
         }
         if (group != null) {
-            var unused = Uninterruptibles.awaitUninterruptibly(ended, Reading.REQUEST_TIMEOUT.plus(LEAVE_TIMEOUT));
+            var unused = Uninterruptibles.awaitUninterruptibly(ended, ConsumeLoop.REQUEST_TIMEOUT.plus(LEAVE_TIMEOUT));
         }
     }
 }

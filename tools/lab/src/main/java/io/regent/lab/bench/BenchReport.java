@@ -19,14 +19,14 @@ final class BenchReport {
 
     private static final String CPU_HEADING = "CPU time until idle: controller / ZooKeeper / harness";
 
-    private static final List<Row<Trial.Result>> BASELINE = List.of(
+    private static final List<Row<ControllerTrial.Result>> BASELINE = List.of(
             baseline("multiReadsMs", "Read all states in multis of 500", Times::multiReads),
             baseline("singleReadsMs", "Read all states with one getData each", Times::singleReads),
             baseline("multiWritesMs", "Write a third of them in checked multis of 500", Times::multiWrites));
 
     private BenchReport() {}
 
-    private static Row<Trial.Result> baseline(String key, String label, ToLongFunction<Times> nanos) {
+    private static Row<ControllerTrial.Result> baseline(String key, String label, ToLongFunction<Times> nanos) {
         return new Row<>(key, label, result -> time(nanos.applyAsLong(result.baseline())));
     }
 
@@ -35,11 +35,11 @@ final class BenchReport {
     }
 
     /** @param results the first one is the baseline for the ratios */
-    static Report of(BenchSettings settings, List<String> facts, List<Trial.Result> results) {
+    static Report of(BenchSettings settings, List<String> facts, List<ControllerTrial.Result> results) {
         List<Block> blocks = List.of(
                 medians(results),
-                Table.of("ZooKeeper alone, in the run of", results, Trial.Result::name, BASELINE),
-                Table.of(CPU_HEADING, results, Trial.Result::name, cpuRows(results.getFirst())),
+                Table.of("ZooKeeper alone, in the run of", results, ControllerTrial.Result::name, BASELINE),
+                Table.of(CPU_HEADING, results, ControllerTrial.Result::name, cpuRows(results.getFirst())),
                 new Block.Lines(results.stream().map(BenchReport::conclusion).toList()));
         Fields fields = Fields.of("partitions", settings.partitions())
                 .with("partitionsPerTopic", settings.partitionsPerTopic())
@@ -53,23 +53,23 @@ final class BenchReport {
         return new Report("", blocks, fields);
     }
 
-    private static Table medians(List<Trial.Result> results) {
-        List<Figure> shown = Stream.of(Figure.values())
+    private static Table medians(List<ControllerTrial.Result> results) {
+        List<ControllerFigure> shown = Stream.of(ControllerFigure.values())
                 .filter(figure -> !figure.isOptional()
                         || results.stream()
                                 .anyMatch(result -> !result.samples().of(figure).isEmpty()))
                 .toList();
-        Table table =
-                Table.of("Medians", results, Trial.Result::name, rows(shown)).withRatios(Table.Baseline.FIRST_SYSTEM);
+        Table table = Table.of("Medians", results, ControllerTrial.Result::name, rows(shown))
+                .withRatios(Table.Baseline.FIRST_SYSTEM);
         List<Cell> alone = shown.stream()
                 .map(figure -> zooKeeperAlone(figure, results.getFirst().baseline()))
                 .toList();
         return table.withColumn(table.headings().size(), "ZooKeeper alone", alone);
     }
 
-    private static List<Row<Trial.Result>> rows(List<Figure> figures) {
+    private static List<Row<ControllerTrial.Result>> rows(List<ControllerFigure> figures) {
         return figures.stream()
-                .map(figure -> new Row<Trial.Result>(
+                .map(figure -> new Row<ControllerTrial.Result>(
                         figure.jsonName(),
                         figure.label(),
                         result -> Cell.median(result.samples().of(figure), figure::format)))
@@ -77,7 +77,7 @@ final class BenchReport {
     }
 
     /** The time that ZooKeeper alone needs for the reads of a takeover or the writes of an election. */
-    private static Cell zooKeeperAlone(Figure figure, Times baseline) {
+    private static Cell zooKeeperAlone(ControllerFigure figure, Times baseline) {
         return switch (figure) {
             case COLD_ALL_SENT, STANDBY_ALL_SENT -> time(baseline.multiReads());
             case DEATH_LEADERS -> time(baseline.multiWrites());
@@ -86,9 +86,9 @@ final class BenchReport {
     }
 
     /** On a busy machine CPU time is a better measure than elapsed time. The names of the steps are keys in JSON. */
-    private static List<Row<Trial.Result>> cpuRows(Trial.Result measured) {
+    private static List<Row<ControllerTrial.Result>> cpuRows(ControllerTrial.Result measured) {
         return measured.processorTimes().keySet().stream()
-                .map(step -> new Row<Trial.Result>(
+                .map(step -> new Row<ControllerTrial.Result>(
                         step, step, result -> cell(result.processorTimes().get(step))))
                 .toList();
     }
@@ -103,18 +103,18 @@ final class BenchReport {
                         .collect(Collectors.joining(" / ")));
     }
 
-    private static String conclusion(Trial.Result result) {
-        Verification.Result verified = result.verification();
+    private static String conclusion(ControllerTrial.Result result) {
+        ReceivedStateCheck.Result verified = result.verification();
         return verified.passed()
                 ? result.name() + ": all " + verified.checked() + " states that brokers received match ZooKeeper"
                 : result.name() + ": FAILED: " + verified.wrong() + " of " + verified.checked()
                         + " states that brokers received differ from ZooKeeper, for example: " + verified.firstWrong();
     }
 
-    private static Fields fields(Trial.Result result) {
-        Verification.Result verified = result.verification();
+    private static Fields fields(ControllerTrial.Result result) {
+        ReceivedStateCheck.Result verified = result.verification();
         return Fields.of("name", result.name())
-                .with("figures", Fields.NONE.withRows(result, rows(List.of(Figure.values()))))
+                .with("figures", Fields.NONE.withRows(result, rows(List.of(ControllerFigure.values()))))
                 .with("zooKeeperAlone", Fields.NONE.withRows(result, BASELINE))
                 .with("processorTimes", Fields.NONE.withRows(result, cpuRows(result)))
                 .with(

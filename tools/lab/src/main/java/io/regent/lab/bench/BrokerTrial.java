@@ -42,8 +42,8 @@ record BrokerTrial(TestBed bed, Samples samples) {
         victim.close();
         long began = bed.await(new AwaitedEvents().add("the deletion of its registration", gone));
         long leadersReceived = bed.await(leaders);
-        samples.addNanos(Figure.DEATH_LEADERS, leadersReceived - began);
-        samples.addNanos(Figure.DEATH_ALL_SENT, Math.max(leadersReceived, bed.await(all)) - began);
+        samples.addNanos(ControllerFigure.DEATH_LEADERS, leadersReceived - began);
+        samples.addNanos(ControllerFigure.DEATH_ALL_SENT, Math.max(leadersReceived, bed.await(all)) - began);
         return began;
     }
 
@@ -102,7 +102,7 @@ record BrokerTrial(TestBed bed, Samples samples) {
                         broker.received().expect(StateRequest.LEADER_AND_ISR, bed.hosted(broker, all), 0, null));
         broker.start();
         long began = bed.await(new AwaitedEvents().add("its registration", registered));
-        samples.addNanos(Figure.RETURN_ALL_SENT, bed.await(received) - began);
+        samples.addNanos(ControllerFigure.RETURN_ALL_SENT, bed.await(received) - began);
         return began;
     }
 }

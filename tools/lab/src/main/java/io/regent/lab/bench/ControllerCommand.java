@@ -163,9 +163,9 @@ public final class ControllerCommand implements Runnable {
         List<String> facts = facts(settings);
         facts.forEach(out::println);
         HarnessWarmUp.run(out::println);
-        List<Trial.Result> results = new ArrayList<>();
+        List<ControllerTrial.Result> results = new ArrayList<>();
         systems.forEach((name, launcher) ->
-                results.add(Trial.run(name, new BenchLauncher(launcher, settings), settings, out::println)));
+                results.add(ControllerTrial.run(name, new BenchLauncher(launcher, settings), settings, out::println)));
         out.println();
         Report report = BenchReport.of(settings, facts, results);
         TextRenderer.lines(report).forEach(out::println);

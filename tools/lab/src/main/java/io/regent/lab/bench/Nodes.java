@@ -5,7 +5,7 @@ import io.regent.local.cluster.ClusterFiles;
 import io.regent.local.cluster.ClusterState;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
-import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.node.NodeLauncher;
 import io.regent.local.process.CleanUp;
 import io.regent.local.process.Signal;
@@ -54,7 +54,7 @@ final class Nodes implements AutoCloseable {
         try {
             cluster.writeProperties(SETTINGS);
             cluster.start(NodeName.ZOOKEEPER);
-            new Readiness(cluster, START_TIMEOUT_MS).awaitZooKeeper();
+            new NodeReadiness(cluster, START_TIMEOUT_MS).awaitZooKeeper();
             return nodes;
         } catch (RuntimeException e) {
             nodes.close();

@@ -15,26 +15,26 @@ import java.util.stream.Collectors;
  * <p>One thread.
  */
 final class Samples {
-    private final Map<Figure, List<Double>> values = new EnumMap<>(Figure.class);
+    private final Map<ControllerFigure, List<Double>> values = new EnumMap<>(ControllerFigure.class);
 
-    void add(Figure figure, double value) {
+    void add(ControllerFigure figure, double value) {
         values.computeIfAbsent(figure, of -> new ArrayList<>()).add(value);
     }
 
-    void addNanos(Figure figure, long nanos) {
+    void addNanos(ControllerFigure figure, long nanos) {
         add(figure, Numbers.toMs(nanos));
     }
 
-    List<Double> of(Figure figure) {
+    List<Double> of(ControllerFigure figure) {
         return Collections.unmodifiableList(values.getOrDefault(figure, List.of()));
     }
 
     /**
      * The latest value of each time that was added since {@link #counts} had returned {@code since}, with its label.
      */
-    String newTimes(Map<Figure, Integer> since) {
+    String newTimes(Map<ControllerFigure, Integer> since) {
         return values.entrySet().stream()
-                .filter(entry -> entry.getKey().unit() == Figure.Unit.MS
+                .filter(entry -> entry.getKey().unit() == ControllerFigure.Unit.MS
                         && entry.getValue().size() > since.getOrDefault(entry.getKey(), 0))
                 .map(entry -> String.format(
                         Locale.ROOT,
@@ -45,8 +45,8 @@ final class Samples {
     }
 
     /** The number of values of each figure. */
-    Map<Figure, Integer> counts() {
-        Map<Figure, Integer> counts = new EnumMap<>(Figure.class);
+    Map<ControllerFigure, Integer> counts() {
+        Map<ControllerFigure, Integer> counts = new EnumMap<>(ControllerFigure.class);
         values.forEach((figure, all) -> counts.put(figure, all.size()));
         return counts;
     }

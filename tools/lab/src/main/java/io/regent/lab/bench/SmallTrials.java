@@ -23,13 +23,13 @@ record SmallTrials(TestBed bed, Samples samples) {
     void run(int round) {
         try (BusyTimeMeter clock = BusyTimeMeter.of(bed.nodes().pidOf(bed.controller()))) {
             int offset = (round - 1) * BenchSettings.SMALL_EVENTS;
-            timed(clock, Figure.ALTER_PARTITION_BUSY, i -> alterPartition(offset + i));
-            timed(clock, Figure.ONE_TOPIC_BUSY, i -> createTopic("one-" + round + "-" + i));
-            timed(clock, Figure.EMPTY_BROKER_BUSY, i -> startEmptyBroker());
+            timed(clock, ControllerFigure.ALTER_PARTITION_BUSY, i -> alterPartition(offset + i));
+            timed(clock, ControllerFigure.ONE_TOPIC_BUSY, i -> createTopic("one-" + round + "-" + i));
+            timed(clock, ControllerFigure.EMPTY_BROKER_BUSY, i -> startEmptyBroker());
         }
     }
 
-    private void timed(BusyTimeMeter clock, Figure busy, IntConsumer event) {
+    private void timed(BusyTimeMeter clock, ControllerFigure busy, IntConsumer event) {
         for (int i = 0; i < BenchSettings.SMALL_EVENTS; i++) {
             double before = clock.busyMs();
             event.accept(i);
@@ -58,7 +58,7 @@ record SmallTrials(TestBed bed, Samples samples) {
                             topic.id().mostSignificantBits(), topic.id().leastSignificantBits());
                     long began = System.nanoTime();
                     controller.shrinkIsr(bed.broker(state.leader()), id, number, state);
-                    samples.addNanos(Figure.ALTER_PARTITION, System.nanoTime() - began);
+                    samples.addNanos(ControllerFigure.ALTER_PARTITION, System.nanoTime() - began);
                     return;
                 }
             }
@@ -80,7 +80,8 @@ record SmallTrials(TestBed bed, Samples samples) {
 
     private void createTopic(String name) {
         samples.addNanos(
-                Figure.ONE_TOPIC, new CreationTrial(bed).create(name, 1).allSentNanos());
+                ControllerFigure.ONE_TOPIC,
+                new CreationTrial(bed).create(name, 1).allSentNanos());
     }
 
     private void startEmptyBroker() {
@@ -90,6 +91,6 @@ record SmallTrials(TestBed bed, Samples samples) {
                         "the empty broker by UpdateMetadata",
                         bed.spare().received().expect(StateRequest.UPDATE_METADATA, bed.allPartitions(), 0, null));
         bed.spare().start();
-        samples.addNanos(Figure.EMPTY_BROKER, bed.await(received) - began);
+        samples.addNanos(ControllerFigure.EMPTY_BROKER, bed.await(received) - began);
     }
 }

@@ -37,8 +37,13 @@ final class StandbyTrial {
         NodeName standby = Nodes.other(bed.controller());
         takeovers.standBy(standby);
         if (TopicCacheWatch.isPossible(bed.nodes().pidOf(standby))) {
-            watch(standby, brokers::kill, first, Figure.KEEP_UP_DEATH, Figure.KEEP_UP_DEATH_READ);
-            watch(standby, brokers::restart, first, Figure.KEEP_UP_RETURN, Figure.KEEP_UP_RETURN_READ);
+            watch(standby, brokers::kill, first, ControllerFigure.KEEP_UP_DEATH, ControllerFigure.KEEP_UP_DEATH_READ);
+            watch(
+                    standby,
+                    brokers::restart,
+                    first,
+                    ControllerFigure.KEEP_UP_RETURN,
+                    ControllerFigure.KEEP_UP_RETURN_READ);
         } else {
             brokers.kill(first);
             bed.settle();
@@ -47,11 +52,16 @@ final class StandbyTrial {
         }
         int[] leaderEpochsAfter = brokers.killWithoutWaiting(second);
         LockSupport.parkNanos(MOMENT_NANOS);
-        takeovers.killController(Figure.KEEP_UP_CONTROLLER, Figure.KEEP_UP_TAKEOVER, leaderEpochsAfter);
+        takeovers.killController(
+                ControllerFigure.KEEP_UP_CONTROLLER, ControllerFigure.KEEP_UP_TAKEOVER, leaderEpochsAfter);
     }
 
     private void watch(
-            NodeName standby, ToLongFunction<BenchBroker> event, BenchBroker broker, Figure warm, Figure read) {
+            NodeName standby,
+            ToLongFunction<BenchBroker> event,
+            BenchBroker broker,
+            ControllerFigure warm,
+            ControllerFigure read) {
         long pid = bed.nodes().pidOf(standby);
         long cpuBefore = ProcessTable.cpuMs(pid);
         try (TopicCacheWatch watch = TopicCacheWatch.of(pid)) {
@@ -60,7 +70,7 @@ final class StandbyTrial {
             TopicCacheWatch.Seen seen = watch.seen();
             samples.addNanos(warm, Math.max(0, seen.warmAtNanos() - began));
             samples.add(read, (double) seen.read());
-            samples.add(Figure.KEEP_UP_CPU, (double) (ProcessTable.cpuMs(pid) - cpuBefore));
+            samples.add(ControllerFigure.KEEP_UP_CPU, (double) (ProcessTable.cpuMs(pid) - cpuBefore));
         }
     }
 }

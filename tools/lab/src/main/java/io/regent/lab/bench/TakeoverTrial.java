@@ -20,7 +20,7 @@ record TakeoverTrial(TestBed bed, Samples samples) {
 
     /** Starts a node while there is no controller. Measures from the creation of {@code /controller}. */
     void cold(NodeName node) {
-        start(node, Figure.COLD_CONTROLLER, Figure.COLD_ALL_SENT);
+        start(node, ControllerFigure.COLD_CONTROLLER, ControllerFigure.COLD_ALL_SENT);
     }
 
     /**
@@ -39,10 +39,10 @@ record TakeoverTrial(TestBed bed, Samples samples) {
 
     /** Starts the controller after {@link #cutPower}. Measures from the creation of {@code /controller}. */
     void returnAfterPowerCut() {
-        start(bed.controller(), Figure.POWER_CUT_CONTROLLER, Figure.POWER_CUT_ALL_SENT);
+        start(bed.controller(), ControllerFigure.POWER_CUT_CONTROLLER, ControllerFigure.POWER_CUT_ALL_SENT);
     }
 
-    private void start(NodeName node, Figure untilController, Figure untilAllSent) {
+    private void start(NodeName node, ControllerFigure untilController, ControllerFigure untilAllSent) {
         bed.setController(node);
         Announcement received = new Announcement(bed.controllerEpoch() + 1, null);
         CompletableFuture<Long> won = bed.znodeEvents().creation(ControllerZnode.PATH);
@@ -61,11 +61,11 @@ record TakeoverTrial(TestBed bed, Samples samples) {
 
     /** Kills the active controller. Measures from the deletion of {@code /controller}. */
     void killController() {
-        killController(Figure.STANDBY_CONTROLLER, Figure.STANDBY_ALL_SENT, null);
+        killController(ControllerFigure.STANDBY_CONTROLLER, ControllerFigure.STANDBY_ALL_SENT, null);
     }
 
     /** @param minLeaderEpochs by partition: states of an older leader epoch do not count; null to accept every epoch */
-    void killController(Figure untilController, Figure untilAllSent, int[] minLeaderEpochs) {
+    void killController(ControllerFigure untilController, ControllerFigure untilAllSent, int[] minLeaderEpochs) {
         NodeName victim = bed.controller();
         Announcement received = new Announcement(bed.controllerEpoch() + 1, minLeaderEpochs);
         CompletableFuture<Long> gone = bed.znodeEvents().deletion(ControllerZnode.PATH);
@@ -99,7 +99,7 @@ record TakeoverTrial(TestBed bed, Samples samples) {
             }
         }
 
-        void measure(AwaitedEvents begin, Figure untilController, Figure untilAllSent) {
+        void measure(AwaitedEvents begin, ControllerFigure untilController, ControllerFigure untilAllSent) {
             long began = bed.await(begin);
             samples.addNanos(untilController, bed.await(controller) - began);
             samples.addNanos(untilAllSent, bed.await(everything) - began);

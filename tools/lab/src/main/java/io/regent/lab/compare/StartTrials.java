@@ -8,7 +8,7 @@ import io.regent.local.cluster.ClusterFiles;
 import io.regent.local.cluster.ClusterState;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
-import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.node.RegentLauncher;
 import io.regent.local.process.CleanUp;
 import io.regent.local.process.TemporaryDirectory;
@@ -60,7 +60,7 @@ final class StartTrials implements AutoCloseable {
         try {
             trials.zooKeeper.writeProperties(Map.of());
             trials.zooKeeper.start(NodeName.ZOOKEEPER);
-            new Readiness(trials.zooKeeper, START_TIMEOUT_MS).awaitZooKeeper();
+            new NodeReadiness(trials.zooKeeper, START_TIMEOUT_MS).awaitZooKeeper();
             return trials;
         } catch (RuntimeException e) {
             trials.close();

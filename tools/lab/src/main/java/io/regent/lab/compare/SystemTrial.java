@@ -3,7 +3,7 @@ package io.regent.lab.compare;
 import io.regent.admin.common.CommandFailure;
 import io.regent.lab.drill.Drill;
 import io.regent.lab.drill.DrillPlan;
-import io.regent.lab.drill.load.Workload;
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.ClusterUnderTest;
@@ -108,11 +108,11 @@ final class SystemTrial {
     }
 
     private void drill(ClusterUnderTest cluster, IntConsumer begins) {
-        Workload load = Workload.onNewTopic(
+        DrillWorkload load = DrillWorkload.onNewTopic(
                 PARTITIONS,
                 (short) BROKERS,
                 BROKERS - 1,
-                PARTITIONS * Workload.DEFAULT_RATE_PER_PARTITION,
+                PARTITIONS * DrillWorkload.DEFAULT_RATE_PER_PARTITION,
                 false,
                 false);
         DrillPlan plan = new DrillPlan(

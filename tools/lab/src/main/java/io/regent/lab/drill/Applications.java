@@ -8,7 +8,7 @@ import io.regent.lab.drill.application.Past;
 import io.regent.lab.drill.application.PastWriter;
 import io.regent.lab.drill.application.Phase;
 import io.regent.lab.drill.fault.Fault;
-import io.regent.lab.drill.load.Workload;
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.observe.AllPartitions;
 import io.regent.lab.drill.report.ApplicationReport;
 import io.regent.lab.drill.report.RoundResult;
@@ -31,14 +31,18 @@ final class Applications implements AutoCloseable {
     private static final long MIN_BASELINE_MS = 1_000;
 
     private final ClusterUnderTest cluster;
-    private final Workload workload;
+    private final DrillWorkload workload;
     private final Optional<Past> past;
     private final ConditionWaiter waiter;
     private final DrillView view;
     private final List<Application> all;
 
     Applications(
-            ClusterUnderTest cluster, Workload workload, ApplicationPlan plan, ConditionWaiter waiter, DrillView view) {
+            ClusterUnderTest cluster,
+            DrillWorkload workload,
+            ApplicationPlan plan,
+            ConditionWaiter waiter,
+            DrillView view) {
         this.cluster = cluster;
         this.workload = workload;
         this.past = plan.past();

@@ -7,12 +7,12 @@ import io.regent.lab.drill.fault.LostSite;
 import io.regent.lab.drill.fault.Victim;
 import io.regent.lab.drill.load.DirectWriter;
 import io.regent.lab.drill.load.DrillClients;
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.LiveConsumer;
 import io.regent.lab.drill.load.LoadGenerator;
 import io.regent.lab.drill.load.ReadBack;
 import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.drill.load.Verifier;
-import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.load.WriteLedger;
 import io.regent.lab.drill.observe.BrokerView;
 import io.regent.lab.drill.observe.ClusterObserver;
@@ -54,7 +54,7 @@ public final class Drill {
     private static final long CANCEL_TIMEOUT_S = 30;
 
     private final ClusterUnderTest cluster;
-    private final Workload workload;
+    private final DrillWorkload workload;
     private final DrillPlan plan;
     private final DrillView view;
     private final DrillClients kafka;
@@ -65,11 +65,12 @@ public final class Drill {
     private volatile boolean cancelled;
 
     /** A drill that shows only the heading of each round, when its fault is about to happen. */
-    public static Drill quiet(ClusterUnderTest cluster, Workload workload, DrillPlan plan, Consumer<String> headings) {
+    public static Drill quiet(
+            ClusterUnderTest cluster, DrillWorkload workload, DrillPlan plan, Consumer<String> headings) {
         return new Drill(cluster, workload, plan, ApplicationPlan.NONE, new HeadingsView(headings));
     }
 
-    Drill(ClusterUnderTest cluster, Workload workload, DrillPlan plan, ApplicationPlan usage, DrillView view) {
+    Drill(ClusterUnderTest cluster, DrillWorkload workload, DrillPlan plan, ApplicationPlan usage, DrillView view) {
         this.cluster = cluster;
         this.workload = workload;
         this.plan = plan;
@@ -219,7 +220,7 @@ public final class Drill {
         Casualties casualties =
                 site.orElseGet(() -> Casualties.of(choose(step.victim().in(number), before, controller)));
         BrokerAddress victim = casualties.victim();
-        boolean recovered = !step.diskFailsIn(number) || new DiskFailure(context, victim).run();
+        boolean recovered = !step.diskFailsIn(number) || new LogDirFault(context, victim).run();
         // This also moves the observer's connection to a survivor before the clock starts.
         BrokerView atFault =
                 context.observer().observeWithout(casualties.brokersIn(before)).orElse(before);

@@ -6,7 +6,7 @@ import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.Mistakes;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Need;
-import io.regent.lab.drill.load.Workload;
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.report.DrillReport;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.system.ClusterShape;
@@ -182,7 +182,7 @@ public final class DrillCommand implements Callable<Integer> {
     }
 
     private int run(DrillPlan plan, Optional<ClusterShape> shape, Invocation invocation, PrintWriter out) {
-        Workload workload = options.workload();
+        DrillWorkload workload = options.workload();
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = cluster(shape, view, out)) {
             Drill drill = new Drill(cluster, workload, plan, options.applications(plan), view);

@@ -1,7 +1,7 @@
 package io.regent.lab.drill;
 
 import io.regent.lab.drill.load.DirectWriter;
-import io.regent.lab.drill.load.Workload;
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.WriteLedger;
 import io.regent.lab.drill.observe.ClusterObserver;
 import io.regent.lab.drill.observe.ControllerWatch;
@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 record DrillContext(
         ClusterUnderTest cluster,
-        Workload workload,
+        DrillWorkload workload,
         WriteLedger ledger,
         ClusterObserver observer,
         Optional<ControllerWatch> controllerWatch,

@@ -12,7 +12,7 @@ import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.LostSite;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.fault.Victim;
-import io.regent.lab.drill.load.Workload;
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.Site;
 import java.lang.management.ManagementFactory;
@@ -351,12 +351,12 @@ final class DrillOptions {
     }
 
     /** A workload with a new topic at each call. */
-    Workload workload() {
-        return Workload.onNewTopic(
+    DrillWorkload workload() {
+        return DrillWorkload.onNewTopic(
                 partitions,
                 replicationFactor,
                 minInsyncReplicas,
-                rate == null ? Workload.DEFAULT_RATE_PER_PARTITION * partitions : rate,
+                rate == null ? DrillWorkload.DEFAULT_RATE_PER_PARTITION * partitions : rate,
                 transactions,
                 usesConsumerProtocol());
     }

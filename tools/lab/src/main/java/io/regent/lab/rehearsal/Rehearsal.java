@@ -4,7 +4,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Shell;
 import io.regent.lab.node.KRaftLauncher;
 import io.regent.local.cluster.LocalCluster;
-import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.process.CleanUp;
 import io.regent.local.process.TemporaryDirectory;
 import java.io.PrintWriter;
@@ -118,7 +118,7 @@ final class Rehearsal implements AutoCloseable {
         cluster.brokers().stream()
                 .filter(broker -> !cluster.stateOf(broker).alive())
                 .forEach(cluster::start);
-        new Readiness(cluster, START_TIMEOUT.toMillis()).awaitBrokers(cluster.brokers());
+        new NodeReadiness(cluster, START_TIMEOUT.toMillis()).awaitBrokers(cluster.brokers());
     }
 
     /** Waits until all of Kafka's nodes have ended. The user may kill some of them, to see a failover. */

@@ -11,7 +11,7 @@ import io.regent.local.cluster.ClusterFiles;
 import io.regent.local.cluster.ClusterState;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
-import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.node.RegentLauncher;
 import io.regent.local.process.CleanUp;
 import io.regent.local.process.NodeProcess;
@@ -71,7 +71,7 @@ final class RecordedCluster implements ClusterUnderTest {
         cluster.writeProperties(Map.of());
         Path properties = cluster.files().properties(NodeName.ZOOKEEPER);
         Thread.ofPlatform().daemon().name("zookeeper").start(() -> zooKeeper.accept(properties));
-        Readiness readiness = new Readiness(cluster, START_TIMEOUT_MS);
+        NodeReadiness readiness = new NodeReadiness(cluster, START_TIMEOUT_MS);
         readiness.awaitZooKeeper();
         cleanUp.before(() -> cluster.start(OTHER));
         // The first broker becomes the controller, and the recorded broker has to see it die.

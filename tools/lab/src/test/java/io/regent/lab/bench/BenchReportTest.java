@@ -20,9 +20,9 @@ class BenchReportTest {
             new ZooKeeperBaseline.Times(250_000_000, 10_500_000_000L, 340_000_000);
     private static final BenchSettings SETTINGS =
             new BenchSettings(1_000, 50, 5, 1, 100, 0, Optional.of("1G"), Path.of("/tmp"), false, false, false);
-    private static final Verification.Result RIGHT = new Verification.Result(1_000, 0, "");
+    private static final ReceivedStateCheck.Result RIGHT = new ReceivedStateCheck.Result(1_000, 0, "");
 
-    private static List<String> cells(Trial.Result... results) {
+    private static List<String> cells(ControllerTrial.Result... results) {
         return ReportText.cells(BenchReport.of(SETTINGS, List.of(), List.of(results)));
     }
 
@@ -46,14 +46,14 @@ class BenchReportTest {
 
     @Test
     void aSystemThatSentWrongStatesIsNamed() {
-        assertThat(cells(result("Kafka", 1, new Verification.Result(1_000, 3, "t-1 on broker 2"))))
+        assertThat(cells(result("Kafka", 1, new ReceivedStateCheck.Result(1_000, 3, "t-1 on broker 2"))))
                 .contains(
                         "Kafka: FAILED: 3 of 1000 states that brokers received differ from ZooKeeper, for example: t-1 on broker 2");
     }
 
     @Test
     void nothingCheckedIsNotRight() {
-        assertThat(new Verification.Result(0, 0, "").passed()).isFalse();
+        assertThat(new ReceivedStateCheck.Result(0, 0, "").passed()).isFalse();
         assertThat(RIGHT.passed()).isTrue();
     }
 
@@ -68,11 +68,11 @@ class BenchReportTest {
     @Test
     void programsThatReadTheJsonFindEveryField() throws IOException {
         Samples all = new Samples();
-        for (Figure figure : Figure.values()) {
+        for (ControllerFigure figure : ControllerFigure.values()) {
             all.add(figure, 1);
         }
-        Trial.Result result =
-                new Trial.Result("Regent", all, BASELINE, Map.of("takeover", new CpuMeter.Used(1, 2, 3)), RIGHT);
+        ControllerTrial.Result result = new ControllerTrial.Result(
+                "Regent", all, BASELINE, Map.of("takeover", new CpuMeter.Used(1, 2, 3)), RIGHT);
         assertThat(PromisedTable.fieldsOf(BenchReport.of(SETTINGS, List.of("a fact"), List.of(result))))
                 .containsAll(PromisedTable.jsonFields("compare controller").toList());
     }
@@ -96,12 +96,13 @@ class BenchReportTest {
                 .isEqualTo(5);
     }
 
-    private static Trial.Result result(String name, double factor, Verification.Result verification) {
+    private static ControllerTrial.Result result(String name, double factor, ReceivedStateCheck.Result verification) {
         Samples samples = new Samples();
-        samples.add(Figure.STANDBY_ALL_SENT, 800 * factor);
-        samples.add(Figure.STANDBY_ALL_SENT, 1_000 * factor);
-        samples.add(Figure.STANDBY_ALL_SENT, 900 * factor);
-        samples.add(Figure.RESIDENT, 100 * factor);
-        return new Trial.Result(name, samples, BASELINE, Map.of("takeover", new CpuMeter.Used(1, 2, 3)), verification);
+        samples.add(ControllerFigure.STANDBY_ALL_SENT, 800 * factor);
+        samples.add(ControllerFigure.STANDBY_ALL_SENT, 1_000 * factor);
+        samples.add(ControllerFigure.STANDBY_ALL_SENT, 900 * factor);
+        samples.add(ControllerFigure.RESIDENT, 100 * factor);
+        return new ControllerTrial.Result(
+                name, samples, BASELINE, Map.of("takeover", new CpuMeter.Used(1, 2, 3)), verification);
     }
 }

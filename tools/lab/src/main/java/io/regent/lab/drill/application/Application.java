@@ -1,6 +1,6 @@
 package io.regent.lab.drill.application;
 
-import io.regent.lab.drill.load.Workload;
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.node.KafkaClients;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -33,7 +33,7 @@ public final class Application implements AutoCloseable {
     private static final long MAX_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long CLOSE_TIMEOUT_MS = 10_000;
 
-    private final Workload workload;
+    private final DrillWorkload workload;
     private final ClientProfile profile;
     private final String idPrefix;
     private final String topic;
@@ -48,7 +48,7 @@ public final class Application implements AutoCloseable {
     private volatile String lastError = "";
 
     /** @param idPrefix of its groups and transactional ids */
-    public Application(Workload workload, ClientProfile profile, String idPrefix) {
+    public Application(DrillWorkload workload, ClientProfile profile, String idPrefix) {
         this.workload = workload;
         this.profile = profile;
         this.idPrefix = idPrefix;

@@ -41,10 +41,10 @@ public final class DirectWriter implements AutoCloseable {
     private static final short VERSION = 7;
 
     private final KafkaClients clients;
-    private final Workload workload;
+    private final DrillWorkload workload;
     private final Map<BrokerAddress, BrokerProbe> connections = new ConcurrentHashMap<>();
 
-    public DirectWriter(KafkaClients clients, Workload workload) {
+    public DirectWriter(KafkaClients clients, DrillWorkload workload) {
         this.clients = clients;
         this.workload = workload;
     }

@@ -37,11 +37,11 @@ public final class DrillClients {
     private static final long READ_BACK_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final KafkaClients clients;
-    private final Workload workload;
+    private final DrillWorkload workload;
     private final Map<String, Integer> topics;
 
     /** @param moreTopics created and deleted with those of the workload, with their numbers of partitions */
-    public DrillClients(KafkaClients clients, Workload workload, Map<String, Integer> moreTopics) {
+    public DrillClients(KafkaClients clients, DrillWorkload workload, Map<String, Integer> moreTopics) {
         this.clients = clients;
         this.workload = workload;
         this.topics = new HashMap<>(moreTopics);

@@ -27,13 +27,13 @@ public final class LiveConsumer implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 10_000;
 
     private final Consumer<byte[], byte[]> consumer;
-    private final Workload workload;
+    private final DrillWorkload workload;
     private final ReadBack seen;
     private final Thread thread = new Thread(this::run, "live-consumer");
     private volatile boolean stopped;
     private volatile String lastError = "";
 
-    public LiveConsumer(Consumer<byte[], byte[]> consumer, Workload workload) {
+    public LiveConsumer(Consumer<byte[], byte[]> consumer, DrillWorkload workload) {
         this.consumer = consumer;
         this.workload = workload;
         this.seen = new ReadBack(workload.run());

@@ -18,13 +18,13 @@ public final class LoadGenerator implements AutoCloseable {
     private static final long MAX_CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Producer<byte[], byte[]> producer;
-    private final Workload workload;
+    private final DrillWorkload workload;
     private final WriteLedger ledger;
     private final Thread thread = new Thread(this::run, "load-generator");
     private volatile boolean stopped;
     private volatile String lastError = "";
 
-    public LoadGenerator(Producer<byte[], byte[]> producer, Workload workload, WriteLedger ledger) {
+    public LoadGenerator(Producer<byte[], byte[]> producer, DrillWorkload workload, WriteLedger ledger) {
         this.producer = producer;
         this.workload = workload;
         this.ledger = ledger;

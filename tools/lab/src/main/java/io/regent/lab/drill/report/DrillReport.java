@@ -2,8 +2,8 @@ package io.regent.lab.drill.report;
 
 import static io.regent.lab.report.Html.tag;
 
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.Verdict;
-import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.transfer.TransferLoad;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.group.DrilledGroups;
@@ -123,7 +123,7 @@ public final class DrillReport {
 
     /** The size of the cluster and of the load, and how the cluster was secured. */
     public static List<String> facts(DrillResult drill) {
-        Workload load = drill.workload();
+        DrillWorkload load = drill.workload();
         List<String> facts = new ArrayList<>(List.of(
                 Numbers.count(drill.rounds().getFirst().brokers().size(), "broker") + ", "
                         + Numbers.count(load.partitions(), "partition") + ", "
@@ -225,7 +225,7 @@ public final class DrillReport {
         return Fields.NONE.withRows(verdict, TRANSACTIONS).with("passed", verdict.passed());
     }
 
-    private static Fields fields(Workload workload) {
+    private static Fields fields(DrillWorkload workload) {
         return Fields.of("topic", workload.topic())
                 .with("partitions", workload.partitions())
                 .with("replicationFactor", workload.replicationFactor())

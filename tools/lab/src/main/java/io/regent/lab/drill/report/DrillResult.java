@@ -1,8 +1,8 @@
 package io.regent.lab.drill.report;
 
 import io.regent.lab.drill.application.ApplicationResult;
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.Verdict;
-import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.group.GroupVerdict;
 import java.util.List;
@@ -25,7 +25,7 @@ import java.util.Optional;
 public record DrillResult(
         String cluster,
         Optional<String> security,
-        Workload workload,
+        DrillWorkload workload,
         List<RoundResult> rounds,
         List<Long> longestGapsNanos,
         Verdict verdict,

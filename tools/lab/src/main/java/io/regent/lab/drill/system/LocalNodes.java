@@ -6,7 +6,7 @@ import io.regent.lab.node.SlowDisks;
 import io.regent.lab.node.StoredLogs;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
-import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.process.CleanUp;
 import io.regent.local.process.Signal;
 import java.nio.file.Path;
@@ -214,7 +214,7 @@ final class LocalNodes implements OwnNodes {
                 .filter(server -> !cluster.stateOf(server).alive())
                 .toList();
         killed.forEach(server -> cleanUp.before(() -> cluster.start(server)));
-        new Readiness(cluster, START_TIMEOUT_MS).awaitZooKeeper();
+        new NodeReadiness(cluster, START_TIMEOUT_MS).awaitZooKeeper();
         return names(killed);
     }
 }

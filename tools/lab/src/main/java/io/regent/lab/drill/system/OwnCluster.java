@@ -10,7 +10,7 @@ import io.regent.local.cluster.ClusterFiles;
 import io.regent.local.cluster.ClusterState;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
-import io.regent.local.cluster.Readiness;
+import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.node.NodeLauncher;
 import io.regent.local.process.CleanUp;
 import io.regent.local.process.ProcessTable;
@@ -84,7 +84,7 @@ public final class OwnCluster implements ClusterUnderTest {
                 state.zooKeepers().forEach(server -> own.configure(server, shape));
             }
             state.zooKeepers().forEach(own::startNode);
-            new Readiness(own.cluster, START_TIMEOUT_MS).awaitZooKeeper();
+            new NodeReadiness(own.cluster, START_TIMEOUT_MS).awaitZooKeeper();
             own.cluster.registerUsers();
         });
     }
@@ -172,7 +172,7 @@ public final class OwnCluster implements ClusterUnderTest {
             beforeItsBrokers.accept(this);
             long startedNanos = System.nanoTime();
             cluster.brokers().forEach(this::startNode);
-            new Readiness(cluster, START_TIMEOUT_MS).awaitBrokers(cluster.brokers());
+            new NodeReadiness(cluster, START_TIMEOUT_MS).awaitBrokers(cluster.brokers());
             startMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
             return this;
         } catch (RuntimeException e) {

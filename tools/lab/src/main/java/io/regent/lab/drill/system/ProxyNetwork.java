@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Routes each connection of a local cluster over a {@link Link} of its own, so that one node can be cut off from the
- * others.
+ * Routes each connection of a local cluster over a {@link ProxyRoute} of its own, so that one node can be cut off from
+ * the others.
  *
  * <p>In both Regent and Apache Kafka, a broker connects to the listener that its own inter.broker.listener.name names.
  * So each broker gets one listener per peer: only broker 2 connects to {@code FROM_2}.
@@ -35,7 +35,7 @@ final class ProxyNetwork implements Network {
     private static final NodeName CLIENTS = NodeName.broker(0);
 
     /** A link and the two nodes that it connects. */
-    private record Route(NodeName from, NodeName to, Link link) {}
+    private record Route(NodeName from, NodeName to, ProxyRoute link) {}
 
     private final Map<NodeName, Map<String, String>> serverSettings = new HashMap<>();
     private final List<Route> routes = new ArrayList<>();
@@ -125,7 +125,7 @@ final class ProxyNetwork implements Network {
                         + add(
                                 NodeName.broker(broker),
                                 NodeName.zooKeeper(index + 1),
-                                new Link(ports.next(), servers.get(index))))
+                                new ProxyRoute(ports.next(), servers.get(index))))
                 .collect(Collectors.joining(","));
     }
 
@@ -138,10 +138,10 @@ final class ProxyNetwork implements Network {
     }
 
     private int open(int from, int to, int port, int serverPort) {
-        return add(NodeName.broker(from), NodeName.broker(to), new Link(port, serverPort));
+        return add(NodeName.broker(from), NodeName.broker(to), new ProxyRoute(port, serverPort));
     }
 
-    private int add(NodeName from, NodeName to, Link link) {
+    private int add(NodeName from, NodeName to, ProxyRoute link) {
         routes.add(new Route(from, to, link));
         return link.port();
     }
@@ -156,8 +156,8 @@ final class ProxyNetwork implements Network {
             for (NodeName from : servers) {
                 String seen = from.equals(to)
                         ? quorum + ":" + election
-                        : add(from, to, new Link(ports.next(), quorum)) + ":"
-                                + add(from, to, new Link(ports.next(), election, ProxyNetwork::withoutAddress));
+                        : add(from, to, new ProxyRoute(ports.next(), quorum)) + ":"
+                                + add(from, to, new ProxyRoute(ports.next(), election, ProxyNetwork::withoutAddress));
                 serverSettings.get(from).put("server." + to.zooKeeperNumber(), HOST + seen);
             }
         }
@@ -209,9 +209,9 @@ final class ProxyNetwork implements Network {
     }
 
     private void cutRoutes(Predicate<Route> chosen) {
-        List<Link> links = routes.stream().filter(chosen).map(Route::link).toList();
-        links.forEach(Link::silence);
-        links.forEach(Link::cut);
+        List<ProxyRoute> links = routes.stream().filter(chosen).map(Route::link).toList();
+        links.forEach(ProxyRoute::silence);
+        links.forEach(ProxyRoute::cut);
     }
 
     @Override

@@ -20,7 +20,7 @@ final class BrokerLoad implements Load {
 
     private final Writes writes;
     private final LoadTopic topic;
-    private final Handshake handshake;
+    private final LoadSetup handshake;
     private final Ledger acknowledged;
     private final List<FetchCaller> followers = new ArrayList<>();
     private Driver driver;
@@ -30,7 +30,7 @@ final class BrokerLoad implements Load {
     BrokerLoad(OwnCluster cluster, Writes writes) {
         this.writes = writes;
         this.topic = LoadTopic.create(cluster, writes.partitions());
-        this.handshake = Handshake.with(cluster.clients(), topic.leaderOf(0), writes.connections());
+        this.handshake = LoadSetup.with(cluster.clients(), topic.leaderOf(0), writes.connections());
         this.acknowledged = new Ledger(writes.partitions());
         this.driver = new Driver(cluster.clientSettings());
     }

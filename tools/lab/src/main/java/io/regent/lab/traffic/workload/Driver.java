@@ -37,7 +37,7 @@ final class Driver implements AutoCloseable {
 
     private static final class Line {
         private final Caller caller;
-        private Link link;
+        private LoadConnection link;
         private boolean busy;
 
         /** The sender's schedule, or null for a listener. */
@@ -75,7 +75,7 @@ final class Driver implements AutoCloseable {
     private Line connect(InetSocketAddress address, Caller caller) {
         try {
             Line line = new Line(caller);
-            line.link = Link.open(address, builder, selector, line);
+            line.link = LoadConnection.open(address, builder, selector, line);
             return line;
         } catch (IOException e) {
             throw failure(e);

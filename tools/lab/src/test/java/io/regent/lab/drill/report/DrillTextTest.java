@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.Verdict;
-import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.group.GroupVerdict;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class DrillTextTest {
     private static final long MS = 1_000_000;
     private static final long LIMIT_MS = 1_000;
-    private static final Workload WORKLOAD = new Workload("t", 1, 2, (short) 3, 2, 200, false, false);
+    private static final DrillWorkload WORKLOAD = new DrillWorkload("t", 1, 2, (short) 3, 2, 200, false, false);
 
     private static DrillResult result(Verdict verdict, boolean recovered) {
         RoundResult round = round(160, recovered);

@@ -7,8 +7,8 @@ import io.regent.lab.PromisedTable;
 import io.regent.lab.ReportText;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.Verdict;
-import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.BrokerAddress;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class FailoverReportTest {
     private static final long MS = 1_000_000;
-    private static final Workload WORKLOAD = new Workload("t", 1, 2, (short) 3, 2, 200, false, false);
+    private static final DrillWorkload WORKLOAD = new DrillWorkload("t", 1, 2, (short) 3, 2, 200, false, false);
 
     private static FailoverResult drill(String name, long lost, long... gapsMs) {
         List<RoundResult> rounds =

@@ -8,9 +8,9 @@ import io.regent.lab.drill.application.ClientProfile;
 import io.regent.lab.drill.application.Phase;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.Gap;
 import io.regent.lab.drill.load.Verdict;
-import io.regent.lab.drill.load.Workload;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class SampleDrills {
         return new DrillResult(
                 name,
                 Optional.empty(),
-                new Workload(name, 1, rounds[0].gaps().size(), (short) 3, 2, 600, false, false),
+                new DrillWorkload(name, 1, rounds[0].gaps().size(), (short) 3, 2, 600, false, false),
                 List.of(rounds),
                 rounds[0].longestGapsNanos(),
                 new Verdict(7_080, new Verdict.Unknown(0, 0), lost, 0, 0, 0, 0, List.of()),

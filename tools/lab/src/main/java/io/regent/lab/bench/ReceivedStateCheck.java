@@ -20,7 +20,7 @@ import org.apache.zookeeper.OpResult;
  *
  * <p>One thread.
  */
-final class Verification {
+final class ReceivedStateCheck {
     private static final int BATCH = 500;
     private static final int WINDOW = 4;
 
@@ -43,14 +43,14 @@ final class Verification {
         }
     }
 
-    private Verification(Catalog catalog, List<BenchBroker> brokers) {
+    private ReceivedStateCheck(Catalog catalog, List<BenchBroker> brokers) {
         this.catalog = catalog;
         this.brokers = brokers;
     }
 
     /** Reads all states. The cluster must not change meanwhile. */
     static Result of(TestBed bed) {
-        Verification verification = new Verification(bed.catalog(), bed.runningBrokers());
+        ReceivedStateCheck verification = new ReceivedStateCheck(bed.catalog(), bed.runningBrokers());
         verification.run(new InFlight(bed.client(), WINDOW));
         return new Result(verification.checked, verification.wrong, verification.firstWrong);
     }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  *
  * <p>One thread.
  */
-final class Trial {
+final class ControllerTrial {
     private static final double KB_PER_MB = 1024;
     private static final double NANOS_PER_S = 1e9;
 
@@ -37,9 +37,9 @@ final class Trial {
             Samples samples,
             ZooKeeperBaseline.Times baseline,
             Map<String, CpuMeter.Used> processorTimes,
-            Verification.Result verification) {}
+            ReceivedStateCheck.Result verification) {}
 
-    private Trial(TestBed bed, Consumer<String> progress) {
+    private ControllerTrial(TestBed bed, Consumer<String> progress) {
         this.bed = bed;
         this.progress = progress;
         this.takeovers = new TakeoverTrial(bed, samples);
@@ -59,9 +59,9 @@ final class Trial {
             lines.accept(String.format(
                     Locale.ROOT, "ZooKeeper filled in %.1f s", (System.nanoTime() - began) / NANOS_PER_S));
             ZooKeeperBaseline.Times baseline = new ZooKeeperBaseline(bed.catalog(), bed.client()).measure();
-            Trial trial = new Trial(bed, lines);
+            ControllerTrial trial = new ControllerTrial(bed, lines);
             trial.runAll();
-            return new Result(name, trial.samples, baseline, trial.processorTimes, Verification.of(bed));
+            return new Result(name, trial.samples, baseline, trial.processorTimes, ReceivedStateCheck.of(bed));
         }
     }
 
@@ -81,11 +81,11 @@ final class Trial {
                     () -> new StandbyTrial(bed, samples, takeovers)
                             .run(bed.broker(Catalog.LEADERS - 1), bed.broker(Catalog.LEADERS)));
         }
-        samples.add(Figure.PEAK, peakMb());
+        samples.add(ControllerFigure.PEAK, peakMb());
         if (bed.settings().powerCut()) {
             takeovers.cutPower();
             timed("return after a power cut", takeovers::returnAfterPowerCut);
-            samples.add(Figure.POWER_CUT_PEAK, peakMb());
+            samples.add(ControllerFigure.POWER_CUT_PEAK, peakMb());
         }
     }
 
@@ -98,14 +98,15 @@ final class Trial {
         BenchBroker victim = bed.broker(round);
         takeovers.standBy(standby);
         timed("takeover " + round, standby, takeovers::killController);
-        samples.add(Figure.RESIDENT, ProcessMemory.residentKb(bed.nodes().pidOf(bed.controller())) / KB_PER_MB);
+        samples.add(
+                ControllerFigure.RESIDENT, ProcessMemory.residentKb(bed.nodes().pidOf(bed.controller())) / KB_PER_MB);
         timed("death of broker " + victim.id(), () -> brokers.kill(victim));
         timed("return of broker " + victim.id(), () -> brokers.restart(victim));
         timed("topic " + round + " of " + bed.settings().created() + " partitions", () -> {
             CreationTrial.Times times = new CreationTrial(bed)
                     .create("many-" + round, bed.settings().created());
-            samples.addNanos(Figure.CREATE_ANSWERED, times.responseNanos());
-            samples.addNanos(Figure.CREATE_ALL_SENT, times.allSentNanos());
+            samples.addNanos(ControllerFigure.CREATE_ANSWERED, times.responseNanos());
+            samples.addNanos(ControllerFigure.CREATE_ALL_SENT, times.allSentNanos());
         });
         timed("small things " + round, () -> new SmallTrials(bed, samples).run(round));
     }
@@ -117,7 +118,7 @@ final class Trial {
 
     private void timed(String what, NodeName controller, Runnable work) {
         CpuMeter.Used before = bed.cpu().used(controller);
-        Map<Figure, Integer> measured = samples.counts();
+        Map<ControllerFigure, Integer> measured = samples.counts();
         long began = System.nanoTime();
         work.run();
         bed.settle();

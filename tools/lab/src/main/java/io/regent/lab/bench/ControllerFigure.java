@@ -6,7 +6,7 @@ import io.regent.lab.report.Numbers;
  * What is measured of a controller, in the order of the report. Times are in milliseconds, memory in MB of 1,048,576
  * bytes.
  */
-enum Figure {
+enum ControllerFigure {
     COLD_CONTROLLER("coldRulerMs", "Takeover from a cold start: all brokers know the controller", Unit.MS),
     COLD_ALL_SENT("coldToldMs", "  all brokers know every partition", Unit.MS),
     STANDBY_CONTROLLER("standbyRulerMs", "Takeover by a standby: all brokers know the controller", Unit.MS),
@@ -48,7 +48,7 @@ enum Figure {
     private final String label;
     private final Unit unit;
 
-    Figure(String jsonName, String label, Unit unit) {
+    ControllerFigure(String jsonName, String label, Unit unit) {
         this.jsonName = jsonName;
         this.label = label;
         this.unit = unit;

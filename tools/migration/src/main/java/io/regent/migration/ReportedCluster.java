@@ -34,7 +34,7 @@ import org.apache.kafka.common.security.token.delegation.DelegationToken;
  * What the brokers report of their metadata. Each method blocks, and throws {@link CommandFailure} if they refuse. One
  * thread.
  */
-public final class RunningCluster {
+public final class ReportedCluster {
     /** The first versions with topic ids, and with synonyms and types. Kafka 2.8 and Kafka 4 both support them. */
     private static final short METADATA_VERSION = 10;
 
@@ -48,7 +48,7 @@ public final class RunningCluster {
 
     private final ClusterClient client;
 
-    public RunningCluster(ClusterClient client) {
+    public ReportedCluster(ClusterClient client) {
         this.client = client;
     }
 

@@ -21,7 +21,7 @@ import org.apache.kafka.common.network.NetworkSend;
  * A non-blocking connection with one request in flight. Kafka's channel does the framing, TLS and the login. One
  * thread.
  */
-final class Link implements Closeable {
+final class LoadConnection implements Closeable {
     /** A Fetch returns 1 MB of a partition, and the load reads that much from one partition only. */
     private static final int MAX_RESPONSE_BYTES = 4 << 20;
 
@@ -35,12 +35,12 @@ final class Link implements Closeable {
 
     private final KafkaChannel channel;
 
-    private Link(KafkaChannel channel) {
+    private LoadConnection(KafkaChannel channel) {
         this.channel = channel;
     }
 
     /** Connects and logs in. The selector reports the attachment when {@link #poll} has work. */
-    static Link open(InetSocketAddress address, ChannelBuilder builder, Selector selector, Object attachment)
+    static LoadConnection open(InetSocketAddress address, ChannelBuilder builder, Selector selector, Object attachment)
             throws IOException {
         SocketChannel socket = SocketChannel.open();
         try {
@@ -58,7 +58,7 @@ final class Link implements Closeable {
                 selector.select(LOGIN_POLL_MS);
                 selector.selectedKeys().clear();
             }
-            return new Link(channel);
+            return new LoadConnection(channel);
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;

@@ -31,7 +31,7 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Timer;
 
 /** Prints what a consumer reads, and commits for its group exactly what it has printed. One thread. */
-final class Reading implements ConsumerRebalanceListener {
+final class ConsumeLoop implements ConsumerRebalanceListener {
     /** The longest time until a signal or a closed pipe is noticed. */
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -73,7 +73,7 @@ final class Reading implements ConsumerRebalanceListener {
 
     private long printed;
 
-    Reading(
+    ConsumeLoop(
             Consumer<byte[], byte[]> consumer,
             boolean inGroup,
             Limits limits,

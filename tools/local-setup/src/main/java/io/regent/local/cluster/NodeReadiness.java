@@ -21,7 +21,7 @@ import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
  *
  * <p>One thread. If a node's process has ended, the wait fails with the reason from the node's log.
  */
-public final class Readiness {
+public final class NodeReadiness {
     private static final int PROBE_TIMEOUT_MS = 2_000;
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -37,11 +37,11 @@ public final class Readiness {
 
     private String lastError = "";
 
-    public Readiness(LocalCluster cluster, long timeoutMs) {
+    public NodeReadiness(LocalCluster cluster, long timeoutMs) {
         this(cluster, cluster.clientSettings(), timeoutMs);
     }
 
-    public Readiness(LocalCluster cluster, ClientSettings settings, long timeoutMs) {
+    public NodeReadiness(LocalCluster cluster, ClientSettings settings, long timeoutMs) {
         this.cluster = cluster;
         this.timeoutMs = timeoutMs;
         this.settings = settings;

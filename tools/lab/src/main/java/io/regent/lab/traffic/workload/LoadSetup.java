@@ -20,11 +20,11 @@ import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
 
 /** What a load asks a broker before it starts: the versions of its requests, and producer ids. */
-record Handshake(short produceVersion, short fetchVersion, List<Long> producerIds) {
+record LoadSetup(short produceVersion, short fetchVersion, List<Long> producerIds) {
     private static final int TIMEOUT_MS = 30_000;
 
     /** @throws CommandFailure if the broker does not respond */
-    static Handshake with(KafkaClients clients, InetSocketAddress broker, int producers) {
+    static LoadSetup with(KafkaClients clients, InetSocketAddress broker, int producers) {
         try (BrokerProbe probe = clients.probe(broker.getHostString(), broker.getPort(), TIMEOUT_MS)) {
             var versions = (ApiVersionsResponse) probe.send(
                     ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequest(new ApiVersionsRequestData(), (short) 0));
@@ -32,7 +32,7 @@ record Handshake(short produceVersion, short fetchVersion, List<Long> producerId
             while (ids.size() < producers) {
                 Waiting.untilNo(Duration.ofMillis(TIMEOUT_MS), () -> addProducerId(probe, ids));
             }
-            return new Handshake(newest(ApiKeys.PRODUCE, versions), newest(ApiKeys.FETCH, versions), ids);
+            return new LoadSetup(newest(ApiKeys.PRODUCE, versions), newest(ApiKeys.FETCH, versions), ids);
         } catch (IOException | UncheckedIOException e) {
             throw new CommandFailure("cannot get producer ids from " + broker + ": " + e.getMessage(), e);
         }

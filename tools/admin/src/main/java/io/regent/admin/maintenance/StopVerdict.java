@@ -26,7 +26,7 @@ import java.util.function.Function;
  * @param others the other brokers that are in maintenance
  * @param unchecked what could not be checked, and why
  */
-public record Verdict(SortedSet<Integer> brokers, Set<Integer> others, RestartCheck check, List<String> unchecked) {
+public record StopVerdict(SortedSet<Integer> brokers, Set<Integer> others, RestartCheck check, List<String> unchecked) {
 
     /**
      * Reads the image, which must be newer than the marks: an older image may show a broker in sync that has been
@@ -34,7 +34,7 @@ public record Verdict(SortedSet<Integer> brokers, Set<Integer> others, RestartCh
      *
      * @throws CommandFailure if a broker is unknown
      */
-    public static Verdict read(SortedSet<Integer> brokers, OperationZnodes.Stored stored, OperatedCluster cluster) {
+    public static StopVerdict read(SortedSet<Integer> brokers, OperationZnodes.Stored stored, OperatedCluster cluster) {
         ClusterImage loaded = cluster.imageWithoutSilentBrokers(stored.marks());
         ClusterBrokers.requireKnown(brokers, loaded);
         OperatedCluster.WithMinIsr completed = cluster.withMinIsr(cluster.withOfflineReplicas(loaded));
@@ -54,7 +54,7 @@ public record Verdict(SortedSet<Integer> brokers, Set<Integer> others, RestartCh
         RestartCheck.partitionsOn(brokers, image).stream()
                 .filter(partition -> image.state(partition).isUnreadable())
                 .forEach(partition -> unchecked.add("partition " + partition + ": its state cannot be parsed"));
-        return new Verdict(
+        return new StopVerdict(
                 brokers,
                 Sets.difference(stored.marks().maintenance().keySet(), brokers),
                 RestartCheck.of(brokers, image),
@@ -111,8 +111,8 @@ public record Verdict(SortedSet<Integer> brokers, Set<Integer> others, RestartCh
                 .put("brokers", brokers)
                 .put("safe", isSafe())
                 .put("othersInMaintenance", others)
-                .put("atRisk", Lists.transform(check.atRisk(), Verdict::document))
-                .put("neverSafe", Lists.transform(check.neverSafe(), Verdict::document))
+                .put("atRisk", Lists.transform(check.atRisk(), StopVerdict::document))
+                .put("neverSafe", Lists.transform(check.neverSafe(), StopVerdict::document))
                 .put("unchecked", unchecked);
     }
 

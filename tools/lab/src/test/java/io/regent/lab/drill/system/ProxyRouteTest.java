@@ -19,19 +19,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class LinkTest {
+class ProxyRouteTest {
     private static final int SHORT_MS = 300;
     private static final int LONG_MS = 20_000;
 
     private final int port = TestPorts.next();
     private final int serverPort = TestPorts.next();
     private ServerSocket server;
-    private Link link;
+    private ProxyRoute link;
 
     @BeforeEach
     void open() throws IOException {
         server = listen();
-        link = new Link(port, serverPort);
+        link = new ProxyRoute(port, serverPort);
         Awaitility.await().atMost(Duration.ofSeconds(20)).until(this::accepts);
         // The link has looked for the server first, and the wait above went through to it.
         server.accept().close();

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Run once, by the drill's thread.
  */
-record DiskFailure(DrillContext context, BrokerAddress victim) {
+record LogDirFault(DrillContext context, BrokerAddress victim) {
 
     /** Returns whether all partitions accepted writes again in time. */
     boolean run() {

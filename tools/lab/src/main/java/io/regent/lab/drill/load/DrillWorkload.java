@@ -18,7 +18,7 @@ import java.util.Map;
  * @param transactions whether transfers in transactions run beside these records
  * @param consumerGroups whether groups of the consumer protocol (KIP-848) run beside them
  */
-public record Workload(
+public record DrillWorkload(
         String topic,
         long run,
         int partitions,
@@ -34,7 +34,7 @@ public record Workload(
     public static final long DEFAULT_RATE_PER_PARTITION = 50;
 
     /** A workload on a topic that no other drill has. */
-    public static Workload onNewTopic(
+    public static DrillWorkload onNewTopic(
             int partitions,
             short replicationFactor,
             int minInsyncReplicas,
@@ -42,7 +42,7 @@ public record Workload(
             boolean transactions,
             boolean consumerGroups) {
         long run = new SecureRandom().nextLong();
-        return new Workload(
+        return new DrillWorkload(
                 "regent-drill-" + Long.toHexString(run),
                 run,
                 partitions,

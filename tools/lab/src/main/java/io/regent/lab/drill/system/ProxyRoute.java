@@ -27,7 +27,7 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>Any thread. Its own threads end with {@link #close} or with the JVM.
  */
-final class Link implements AutoCloseable {
+final class ProxyRoute implements AutoCloseable {
     /** Connections that the system accepts before this proxy does. */
     private static final int BACKLOG = 8;
 
@@ -62,11 +62,11 @@ final class Link implements AutoCloseable {
      * @param port where clients connect
      * @param serverPort where the server listens
      */
-    Link(int port, int serverPort) {
+    ProxyRoute(int port, int serverPort) {
         this(port, serverPort, Greeting.UNCHANGED);
     }
 
-    Link(int port, int serverPort, Greeting greeting) {
+    ProxyRoute(int port, int serverPort, Greeting greeting) {
         this.greeting = greeting;
         this.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), serverPort);
@@ -113,7 +113,7 @@ final class Link implements AutoCloseable {
     }
 
     synchronized void restore() {
-        fillers.forEach(Link::closeQuietly);
+        fillers.forEach(ProxyRoute::closeQuietly);
         fillers.clear();
         gate.open();
     }

@@ -1,118 +1,61 @@
 package io.regent.admin.groups;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Sets;
+import com.google.common.collect.Lists;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Cells;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.TextTable;
-import io.regent.admin.topics.Selection;
+import io.regent.admin.reading.Group;
+import io.regent.admin.reading.Group.Position;
+import io.regent.admin.reading.Known;
+import io.regent.admin.reading.Logs;
 import io.regent.broker.group.outline.GroupOutline;
 import io.regent.broker.group.outline.GroupOutline.Assignment;
 import io.regent.broker.group.outline.GroupOutline.Member;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** One consumer group with its lag, as text and as JSON. Pure. */
-public record GroupReport(GroupOutline group, int coordinator, List<Progress> partitions) {
+/**
+ * One consumer group with its lag, as text and as JSON. Pure.
+ *
+ * @param starts the log start offsets that are known
+ */
+public record GroupReport(
+        GroupOutline group, int coordinator, List<Position> partitions, Map<TopicPartition, Long> starts) {
     private static final String NO_COMMIT = "no commit";
-
-    /**
-     * @param committed empty if the group has not committed an offset
-     * @param start the log start offset; empty if no leader has responded
-     * @param end the high watermark; empty if no leader has responded
-     */
-    public record Progress(
-            TopicPartition partition,
-            Optional<Long> committed,
-            Optional<Long> start,
-            Optional<Long> end,
-            Optional<Member> member) {
-        Optional<Long> lag() {
-            return committed.flatMap(from -> end.map(to -> Math.max(0, to - from)));
-        }
-
-        Optional<Long> stored() {
-            return start.flatMap(from -> end.map(to -> Math.max(0, to - from)));
-        }
-    }
-
-    static Set<String> topicsOf(GroupOutline group, Map<TopicPartition, OffsetAndMetadata> commits) {
-        return Sets.union(commits.keySet(), owners(group).keySet()).stream()
-                .map(TopicPartition::topic)
-                .collect(Collectors.toSet());
-    }
-
-    /** @param ofItsTopics all partitions of the group's topics, so that those without a commit show too */
-    static GroupReport of(
-            GroupOutline group,
-            int coordinator,
-            Map<TopicPartition, OffsetAndMetadata> commits,
-            List<TopicPartition> ofItsTopics,
-            Map<TopicPartition, Long> starts,
-            Map<TopicPartition, Long> ends) {
-        Map<TopicPartition, Member> owners = owners(group);
-        return new GroupReport(
-                group,
-                coordinator,
-                Stream.of(commits.keySet(), owners.keySet(), ofItsTopics)
-                        .flatMap(Collection::stream)
-                        .distinct()
-                        .sorted(Selection.BY_NAME)
-                        .map(partition -> new Progress(
-                                partition,
-                                Optional.ofNullable(commits.get(partition)).map(OffsetAndMetadata::offset),
-                                Optional.ofNullable(starts.get(partition)),
-                                Optional.ofNullable(ends.get(partition)),
-                                Optional.ofNullable(owners.get(partition))))
-                        .toList());
-    }
-
-    private static Map<TopicPartition, Member> owners(GroupOutline group) {
-        Map<TopicPartition, Member> owners = new HashMap<>();
-        group.members().forEach(member -> member.partitions().forEach(partition -> owners.put(partition, member)));
-        return owners;
-    }
-
-    /** The sum over the partitions with a commit. Empty if there is none, or if the end of one is unknown. */
-    Optional<Long> lag() {
-        List<Optional<Long>> lags = committed().map(Progress::lag).toList();
-        return lags.contains(Optional.<Long>empty())
-                ? Optional.empty()
-                : lags.stream().map(Optional::orElseThrow).reduce(Long::sum);
-    }
 
     /**
      * The records in the partitions without a commit; empty if that is unknown. They are not added to the lag, since
      * the consumers' own {@code auto.offset.reset} decides whether they will be read.
      */
-    Optional<Long> uncommitted() {
-        return partitions.stream()
-                .filter(progress -> progress.committed().isEmpty())
-                .map(Progress::stored)
-                .reduce(Optional.of(0L), (sum, more) -> sum.flatMap(known -> more.map(added -> known + added)));
+    private OptionalLong uncommitted() {
+        return Known.sum(
+                partitions,
+                each -> each.committed().isPresent()
+                        ? OptionalLong.of(0)
+                        : new Logs.OfPartition(OptionalLong.empty(), Known.of(starts.get(each.id())), each.end())
+                                .records());
     }
 
     public String lagText() {
-        boolean isComplete = uncommitted().equals(Optional.of(0L));
+        boolean isComplete = uncommitted().equals(OptionalLong.of(0));
         String rest = Cells.number(uncommitted(), Cells.UNKNOWN) + " without a commit";
         if (committed().findAny().isEmpty()) {
             return isComplete ? NO_COMMIT : rest;
         }
-        return Cells.number(lag(), Cells.UNKNOWN) + (isComplete ? "" : " + " + rest);
+        return Cells.number(Group.lagOf(partitions), Cells.UNKNOWN) + (isComplete ? "" : " + " + rest);
     }
 
     public Map<TopicPartition, Long> commits() {
         return committed()
                 .collect(ImmutableMap.toImmutableMap(
-                        Progress::partition, progress -> progress.committed().orElseThrow()));
+                        Position::id, position -> position.committed().orElseThrow()));
     }
 
     /** Why the coordinator would refuse to change the group's offsets; empty if the group has no members. */
@@ -124,15 +67,12 @@ public record GroupReport(GroupOutline group, int coordinator, List<Progress> pa
                         + " on " + first.host() + "; stop its consumers first");
     }
 
-    private Stream<Progress> committed() {
-        return partitions.stream().filter(progress -> progress.committed().isPresent());
+    private Stream<Position> committed() {
+        return partitions.stream().filter(position -> position.committed().isPresent());
     }
 
     public List<String> topics() {
-        return partitions.stream()
-                .map(progress -> progress.partition().topic())
-                .distinct()
-                .toList();
+        return partitions.stream().map(Position::topic).distinct().toList();
     }
 
     public List<String> lines() {
@@ -140,13 +80,13 @@ public record GroupReport(GroupOutline group, int coordinator, List<Progress> pa
                 + Units.count(group.members().size(), "member") + ", type " + group.type() + ", coordinator "
                 + coordinator + ", " + (committed().findAny().isPresent() ? "lag " : "") + lagText();
         TextTable table = new TextTable("TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "MEMBER");
-        partitions.forEach(progress -> table.row(
-                progress.partition().topic(),
-                Integer.toString(progress.partition().partition()),
-                Cells.number(progress.committed(), NO_COMMIT),
-                Cells.number(progress.end(), Cells.UNKNOWN),
-                Cells.number(progress.lag(), progress.committed().isPresent() ? Cells.UNKNOWN : Cells.NONE),
-                progress.member().map(Member::id).orElse(Cells.NONE)));
+        partitions.forEach(position -> table.row(
+                position.topic(),
+                Integer.toString(position.partition()),
+                Cells.number(position.committed(), NO_COMMIT),
+                Cells.number(position.end(), Cells.UNKNOWN),
+                Cells.number(position.lag(), position.committed().isPresent() ? Cells.UNKNOWN : Cells.NONE),
+                position.member().orElse(Cells.NONE)));
         return Cells.paragraphs(Stream.concat(
                 Stream.of(List.of(title)),
                 Stream.of(table, memberTable())
@@ -182,73 +122,52 @@ public record GroupReport(GroupOutline group, int coordinator, List<Progress> pa
     }
 
     /** The fields that a list shows. */
-    public Map<String, Object> summary() {
-        return ImmutableMap.of(
-                "name",
-                group.id(),
-                "type",
-                group.type(),
-                "state",
-                group.state(),
-                "members",
-                group.members().size(),
-                "topics",
-                topics(),
-                "lag",
-                lag(),
-                "uncommitted",
-                uncommitted());
+    public Document summary() {
+        return head().with("members", group.members().size())
+                .with("topics", topics())
+                .with("lag", Group.lagOf(partitions))
+                .with("uncommitted", uncommitted());
     }
 
-    public Map<String, Object> document() {
-        return ImmutableMap.of(
-                "name",
-                group.id(),
-                "type",
-                group.type(),
-                "state",
-                group.state(),
-                "coordinator",
-                coordinator,
-                "lag",
-                lag(),
-                "uncommitted",
-                uncommitted(),
-                "members",
-                group.members().stream()
-                        .map(member -> ImmutableMap.of(
-                                "id",
-                                member.id(),
-                                "clientId",
-                                member.clientId(),
-                                "instanceId",
-                                member.instanceId(),
-                                "host",
-                                member.host(),
-                                "assignment",
-                                member.current().map(GroupReport::fields),
-                                "targetAssignment",
-                                member.target().map(GroupReport::fields)))
-                        .toList(),
-                "partitions",
-                partitions.stream()
-                        .map(progress -> ImmutableMap.of(
-                                "topic", progress.partition().topic(),
-                                "partition", progress.partition().partition(),
-                                "committedOffset", progress.committed(),
-                                "endOffset", progress.end(),
-                                "lag", progress.lag(),
-                                "member", progress.member().map(Member::id)))
-                        .toList());
+    public Document document() {
+        return head().with("coordinator", coordinator)
+                .with("lag", Group.lagOf(partitions))
+                .with("uncommitted", uncommitted())
+                .with("members", Lists.transform(group.members(), GroupReport::member))
+                .with("partitions", Lists.transform(partitions, each -> position(each, "committedOffset")));
     }
 
-    private static Map<String, Object> fields(Assignment assignment) {
-        return ImmutableMap.of(
-                "topics",
-                assignment.byTopic().entrySet().stream()
-                        .map(topic -> ImmutableMap.of("topic", topic.getKey(), "partitions", topic.getValue()))
-                        .toList(),
-                "tasks",
-                assignment.tasks());
+    private Document head() {
+        return Document.of("name", group.id()).with("type", group.type()).with("state", group.state());
+    }
+
+    /** @param committedField the commands and the endpoint were released with different names for it */
+    public static Document position(Position position, String committedField) {
+        return Document.of("topic", position.topic())
+                .with("partition", position.partition())
+                .with(committedField, position.committed())
+                .with("endOffset", position.end())
+                .with("lag", position.lag())
+                .with("member", position.member());
+    }
+
+    private static Document member(Member member) {
+        return Document.of("id", member.id())
+                .with("clientId", member.clientId())
+                .with("instanceId", member.instanceId())
+                .with("host", member.host())
+                .with(assignments(member));
+    }
+
+    public static Document assignments(Member member) {
+        return Document.of("assignment", member.current().map(GroupReport::assignment))
+                .with("targetAssignment", member.target().map(GroupReport::assignment));
+    }
+
+    private static Document assignment(Assignment assignment) {
+        List<Document> topics = assignment.byTopic().entrySet().stream()
+                .map(topic -> Document.of("topic", topic.getKey()).with("partitions", topic.getValue()))
+                .toList();
+        return Document.of("topics", topics).with("tasks", assignment.tasks());
     }
 }

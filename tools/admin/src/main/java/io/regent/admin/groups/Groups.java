@@ -6,17 +6,21 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.reading.GroupOffsets;
+import io.regent.admin.reading.Known;
 import io.regent.broker.group.outline.CoordinatorClient;
 import io.regent.broker.group.outline.GroupOutline;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -70,10 +74,16 @@ public final class Groups {
                         .all(),
                 "read the committed offsets");
 
-        Map<String, Set<String>> topicsByGroup =
-                Maps.toMap(ids, id -> GroupReport.topicsOf(groups.get(id).group(), commits.get(id)));
-        Set<String> consumed =
-                topicsByGroup.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+        List<GroupOffsets> offsets = ids.stream()
+                .map(id -> new GroupOffsets(
+                        groups.get(id).group(),
+                        Maps.transformValues(
+                                Maps.filterValues(commits.get(id), Objects::nonNull), OffsetAndMetadata::offset)))
+                .toList();
+        Set<String> consumed = offsets.stream()
+                .flatMap(GroupOffsets::partitions)
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet());
         Map<String, TopicMetadata> byName = topics.stream()
                 .filter(topic -> consumed.contains(topic.topic()))
                 .collect(Collectors.toMap(TopicMetadata::topic, topic -> topic));
@@ -82,19 +92,25 @@ public final class Groups {
         Map<TopicPartition, Long> ends =
                 cluster.offsets(byName.values(), OffsetSpec.latest()).get();
         Map<TopicPartition, Long> starts = pendingStarts.get();
-        return ids.stream()
-                .map(id -> GroupReport.of(
-                        groups.get(id).group(),
-                        groups.get(id).coordinator(),
-                        commits.get(id),
-                        topicsByGroup.get(id).stream()
-                                .filter(byName::containsKey)
-                                .flatMap(topic -> byName.get(topic).partitionMetadata().stream())
-                                .map(partition -> partition.topicPartition)
-                                .toList(),
-                        starts,
-                        ends))
+        return offsets.stream()
+                .map(own -> new GroupReport(
+                        own.group(),
+                        groups.get(own.group().id()).coordinator(),
+                        own.positions(shown(own, byName), partition -> Known.of(ends.get(partition))),
+                        starts))
                 .toList();
+    }
+
+    /** All partitions of the group's topics, so that those without a commit show too. */
+    private static Stream<TopicPartition> shown(GroupOffsets group, Map<String, TopicMetadata> topics) {
+        return Stream.concat(
+                group.partitions(),
+                group.partitions()
+                        .map(TopicPartition::topic)
+                        .distinct()
+                        .filter(topics::containsKey)
+                        .flatMap(topic -> topics.get(topic).partitionMetadata().stream())
+                        .map(partition -> partition.topicPartition));
     }
 
     /**

@@ -1,14 +1,16 @@
 package io.regent.admin.health;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ListMultimap;
 import io.regent.admin.common.Units;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
@@ -67,33 +69,28 @@ public record PartitionHealth(
             Serving serving,
             Function<PartitionMetadata, Optional<Integer>> minIsr,
             Map<TopicPartition, List<Integer>> adding) {
-        List<PartitionMetadata> doubtful =
-                partitions.stream().filter(serving::mayRefuseWrites).toList();
-        Predicate<PartitionMetadata> refusesWrites = partition ->
-                serving.inSync(partition).size() < minIsr.apply(partition).orElse(1);
-        Predicate<PartitionMetadata> missesReplica = partition -> partition.replicaIds.stream()
-                .filter(id -> !serving.inSync(partition).contains(id))
-                .anyMatch(id -> !serving.isOnline(partition, id)
-                        || !adding.getOrDefault(partition.topicPartition, List.of())
-                                .contains(id));
+        ListMultimap<Condition, TopicPartition> judged = ArrayListMultimap.create();
+        for (PartitionMetadata partition : partitions) {
+            int required =
+                    serving.mayRefuseWrites(partition) ? minIsr.apply(partition).orElse(1) : 1;
+            List<Integer> added = adding.getOrDefault(partition.topicPartition, List.of());
+            IntPredicate isCopying = id -> serving.isOnline(partition, id) && added.contains(id);
+            Condition condition = serving.leads(partition)
+                    ? Condition.ofLed(partition.replicaIds, serving.inSync(partition), required, isCopying)
+                    : Condition.LEADERLESS;
+            judged.put(condition, partition.topicPartition);
+        }
         return new PartitionHealth(
                 partitions.size(),
-                select(partitions, partition -> !serving.leads(partition)),
-                select(doubtful, refusesWrites),
-                select(doubtful, refusesWrites.negate().and(missesReplica)),
-                doubtful.stream()
+                List.copyOf(judged.get(Condition.LEADERLESS)),
+                List.copyOf(judged.get(Condition.BELOW_MIN_ISR)),
+                List.copyOf(judged.get(Condition.UNDER_REPLICATED)),
+                partitions.stream()
+                        .filter(serving::mayRefuseWrites)
                         .filter(partition -> minIsr.apply(partition).isEmpty())
                         .map(PartitionMetadata::topic)
                         .distinct()
                         .toList());
-    }
-
-    private static List<TopicPartition> select(
-            List<PartitionMetadata> partitions, Predicate<PartitionMetadata> condition) {
-        return partitions.stream()
-                .filter(condition)
-                .map(partition -> partition.topicPartition)
-                .toList();
     }
 
     /** A clause for each reason why writes fail. */

@@ -4,6 +4,7 @@ import com.google.common.base.Joiner;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Values as the cells of a table. Stateless. */
@@ -15,6 +16,10 @@ public final class Cells {
 
     public static String number(Optional<? extends Number> value, String otherwise) {
         return value.map(Object::toString).orElse(otherwise);
+    }
+
+    public static String number(OptionalLong number, String otherwise) {
+        return number(number.stream().boxed().findFirst(), otherwise);
     }
 
     public static String list(Collection<?> values) {

@@ -2,7 +2,6 @@ package io.regent.admin.reading;
 
 import com.google.common.collect.Lists;
 import io.regent.broker.group.outline.CoordinatorClient;
-import io.regent.broker.group.outline.GroupOutline;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -24,23 +22,14 @@ import org.apache.kafka.common.requests.OffsetFetchResponse;
  *
  * @param groups by id; empty for a group that is listed, but cannot be read
  */
-record Coordinated(Map<String, Optional<Coordinated.State>> groups, List<String> problems) {
-    record State(GroupOutline group, Map<TopicPartition, Long> committed) {
-        /** Those with a committed offset or a member; some come twice. */
-        Stream<TopicPartition> partitions() {
-            return Stream.concat(
-                    committed.keySet().stream(),
-                    group.members().stream().flatMap(member -> member.partitions().stream()));
-        }
-    }
-
+record Coordinated(Map<String, Optional<GroupOffsets>> groups, List<String> problems) {
     private record Offsets(Errors error, Map<TopicPartition, Long> committed) {}
 
     static Coordinated read(BrokerCalls.Peer coordinator, MetadataSnapshot now) throws IOException {
         CoordinatorClient client = new CoordinatorClient(coordinator, now::contains);
         ListGroupsResponseData listed = CoordinatorClient.list(coordinator);
         Set<Errors> errors = EnumSet.of(Errors.forCode(listed.errorCode()));
-        Map<String, Optional<State>> groups = new HashMap<>();
+        Map<String, Optional<GroupOffsets>> groups = new HashMap<>();
         for (List<ListedGroup> batch : Lists.partition(listed.groups(), CoordinatorClient.BATCH)) {
             List<CoordinatorClient.Described> described = client.describe(batch);
             Map<String, Offsets> offsets = offsets(
@@ -52,7 +41,7 @@ record Coordinated(Map<String, Optional<Coordinated.State>> groups, List<String>
                 groups.put(
                         each.group().id(),
                         error == Errors.NONE
-                                ? Optional.of(new State(each.group(), own.committed()))
+                                ? Optional.of(new GroupOffsets(each.group(), own.committed()))
                                 : Optional.empty());
             }
         }

@@ -4,6 +4,7 @@ import io.regent.broker.group.outline.GroupOutline;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * A group at one reading. Immutable.
@@ -35,6 +36,10 @@ public record Group(String id, int coordinator, Optional<Details> details) {
      */
     public record Position(
             String topic, int partition, OptionalLong committed, OptionalLong end, Optional<String> member) {
+        public TopicPartition id() {
+            return new TopicPartition(topic, partition);
+        }
+
         /**
          * As in {@code kafka-consumer-groups.sh}: none without a committed offset, and negative for one beyond the end.
          */

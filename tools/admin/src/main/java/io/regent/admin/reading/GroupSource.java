@@ -34,9 +34,6 @@ final class GroupSource implements Reading.Source<Groups> {
     private static final Comparator<Group> LARGEST_LAG_FIRST =
             Comparator.comparingLong((Group group) -> -group.lag().orElse(-1)).thenComparing(Group::id);
 
-    private static final Comparator<Group.Position> BY_NAME =
-            Comparator.comparing(Group.Position::topic).thenComparingInt(Group.Position::partition);
-
     private final Supplier<Optional<Layout>> layouts;
     private final BrokerCalls brokers;
     private final Rights rights;
@@ -116,7 +113,7 @@ final class GroupSource implements Reading.Source<Groups> {
         answers.stream()
                 .flatMap(answer -> answer.groups().values().stream())
                 .flatMap(Optional::stream)
-                .flatMap(Coordinated.State::partitions)
+                .flatMap(GroupOffsets::partitions)
                 .filter(now::contains)
                 .forEach(partition -> partitions.put(partition.topic(), partition.partition(), partition));
         Map<Integer, List<TopicPartition>> led = LeaderOffsets.byLeader(now, partitions.values().stream());
@@ -136,23 +133,9 @@ final class GroupSource implements Reading.Source<Groups> {
     }
 
     /** It leaves out deleted partitions, whose offsets a coordinator may still have. */
-    private static Group.Details details(
-            MetadataSnapshot now, Coordinated.State state, Table<String, Integer, Long> ends) {
-        Map<TopicPartition, String> readers = new HashMap<>();
-        state.group()
-                .members()
-                .forEach(member -> member.partitions().forEach(partition -> readers.put(partition, member.id())));
-        List<Group.Position> positions = state.partitions()
-                .distinct()
-                .filter(now::contains)
-                .map(partition -> new Group.Position(
-                        partition.topic(),
-                        partition.partition(),
-                        Known.of(state.committed().get(partition)),
-                        Known.of(ends, partition),
-                        Optional.ofNullable(readers.get(partition))))
-                .sorted(BY_NAME)
-                .toList();
+    private static Group.Details details(MetadataSnapshot now, GroupOffsets state, Table<String, Integer, Long> ends) {
+        List<Group.Position> positions =
+                state.positions(state.partitions().filter(now::contains), partition -> Known.of(ends, partition));
         return new Group.Details(
                 state.group().type(),
                 state.group().state(),

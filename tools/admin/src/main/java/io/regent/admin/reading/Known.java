@@ -7,11 +7,11 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /** Arithmetic on numbers that may not be known. Pure functions. */
-final class Known {
+public final class Known {
     private Known() {}
 
     /** @param number null if it is not known */
-    static OptionalLong of(Long number) {
+    public static OptionalLong of(Long number) {
         return number == null ? OptionalLong.empty() : OptionalLong.of(number);
     }
 
@@ -20,7 +20,7 @@ final class Known {
     }
 
     /** Known if every part is. */
-    static <T> OptionalLong sum(Collection<T> parts, Function<T, OptionalLong> number) {
+    public static <T> OptionalLong sum(Collection<T> parts, Function<T, OptionalLong> number) {
         long sum = 0;
         for (T part : parts) {
             OptionalLong each = number.apply(part);

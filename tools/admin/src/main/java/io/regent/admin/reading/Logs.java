@@ -52,7 +52,7 @@ public record Logs(Map<String, OfTopic> topics, Map<Integer, List<Directory>> di
         public static final OfPartition NOT_KNOWN =
                 new OfPartition(OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty());
 
-        OptionalLong records() {
+        public OptionalLong records() {
             return start.isPresent() && end.isPresent()
                     ? OptionalLong.of(Math.max(0, end.getAsLong() - start.getAsLong()))
                     : OptionalLong.empty();

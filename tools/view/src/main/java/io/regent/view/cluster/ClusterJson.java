@@ -1,8 +1,10 @@
 package io.regent.view.cluster;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import io.regent.admin.health.Condition;
+import io.regent.admin.output.Document;
 import io.regent.admin.reading.ClusterReadings;
 import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.insight.BrokerInsight;
@@ -16,8 +18,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -34,7 +34,6 @@ import org.apache.kafka.common.TopicPartition;
  * <p>Any thread. Times are in milliseconds since 1970.
  */
 public final class ClusterJson implements AutoCloseable {
-    private static final JsonFactory JSON = new JsonFactory();
     private static final int SHOWN_CHANGES = 50;
 
     /** A new controller reaches all brokers within this time, even in a large cluster. */
@@ -98,27 +97,33 @@ public final class ClusterJson implements AutoCloseable {
         Optional<OperationsState> operations = broker.operations().get().join();
         CompletableFuture.allOf(moving, open, rates).join();
         Overview overview = history.overview();
-        try (JsonGenerator json = JSON.createGenerator(out)) {
-            json.writeStartObject();
-            json.writeNumberField("at", System.currentTimeMillis());
-            json.writeStringField("clusterId", broker.clusterId());
-            json.writeNumberField("broker", broker.brokerId());
-            zooKeeper(json);
-            json.writeStringField("metadata", metadata(overview));
-            controller(json, overview.snapshot());
-            findings(json);
-            writeObstacles(json);
-            brokers(json, overview, operations);
-            partitions(json, overview, query);
-            ReassignmentsJson.write(json, moving.join(), overview.snapshot());
-            OperationsJson.write(json, operations, rates.join());
-            TransactionsJson.write(json, open.join());
-            groups.writeSummary(json);
-            terms(json);
-            changes(json, history.changes(SHOWN_CHANGES));
-            timeline(json);
-            json.writeEndObject();
-        }
+        MetadataSnapshot now = overview.snapshot();
+        OptionalLong cutOffMs = broker.zooKeeperUnreachableSinceMs().get();
+        var brokers = Maps.transformEntries(
+                overview.brokers(), (id, load) -> broker(id, load, now).with(OperationsJson.marks(operations, id)));
+        Document.of("at", System.currentTimeMillis())
+                .with("clusterId", broker.clusterId())
+                .with("broker", broker.brokerId())
+                .with("zookeeper", Document.of("reachable", cutOffMs.isEmpty()).with("unreachableSince", cutOffMs))
+                .with("metadata", metadata(overview))
+                .with(
+                        "controller",
+                        now.controllerId().isPresent()
+                                ? controller(now.controllerId().getAsInt())
+                                : null)
+                .with("findings", Lists.transform(broker.controller().findings(), ClusterJson::finding))
+                .with("writeObstacles", health.get().obstacles())
+                .with("brokers", brokers.values())
+                .with("partitions", partitions(overview, query))
+                .with("reassignments", JsonFields.objects(moving.join(), move -> ReassignmentsJson.of(move, now)))
+                .with(OperationsJson.of(operations, rates.join()))
+                .with("transactions", open.join().map(TransactionsJson::of))
+                .with("groups", groups.summary())
+                .with("terms", Lists.transform(terms.all(), ClusterJson::term))
+                .with("changes", Lists.transform(history.changes(SHOWN_CHANGES), ClusterJson::change))
+                .with("deaths", Lists.transform(broker.controller().deaths(), ClusterJson::death))
+                .with("moments", Lists.transform(history.moments(), ClusterJson::moment))
+                .writeTo(out);
     }
 
     /**
@@ -133,26 +138,12 @@ public final class ClusterJson implements AutoCloseable {
         if (state.isEmpty() && changes.isEmpty()) {
             return false;
         }
-        try (JsonGenerator json = JSON.createGenerator(out)) {
-            json.writeStartObject();
-            json.writeStringField("topic", topic);
-            if (state.isPresent()) {
-                state(json, state.get(), now.isAlive(state.get().leader()), now.aliveIsr(state.get()));
-            } else {
-                json.writeNumberField("partition", partition);
-            }
-            changes(json, changes);
-            json.writeEndObject();
-        }
+        Document.of("topic", topic)
+                .with(state.map(found -> state(found, now.isAlive(found.leader()), now.aliveIsr(found)))
+                        .orElse(Document.of("partition", partition)))
+                .with("changes", Lists.transform(changes, ClusterJson::change))
+                .writeTo(out);
         return true;
-    }
-
-    private void zooKeeper(JsonGenerator json) throws IOException {
-        OptionalLong sinceMs = broker.zooKeeperUnreachableSinceMs().get();
-        json.writeObjectFieldStart("zookeeper");
-        json.writeBooleanField("reachable", sinceMs.isEmpty());
-        JsonFields.number(json, "unreachableSince", sinceMs);
-        json.writeEndObject();
     }
 
     /**
@@ -170,199 +161,107 @@ public final class ClusterJson implements AutoCloseable {
         return isOutdated ? "outdated" : "current";
     }
 
-    private static void partitions(JsonGenerator json, Overview overview, ClusterQuery query) throws IOException {
+    private static Document partitions(Overview overview, ClusterQuery query) {
         Overview.Page page = overview.page(query.filter(), query.troubled(), query.offset(), query.limit());
         boolean isKnown = overview.isKnown();
-        json.writeObjectFieldStart("partitions");
-        json.writeObjectField("total", isKnown ? overview.snapshot().partitionCount() : null);
-        json.writeObjectField("leaderless", isKnown ? overview.leaderless() : null);
-        json.writeObjectField("belowMinIsr", isKnown ? orNull(overview.belowMinIsr()) : null);
-        json.writeObjectField("underReplicated", isKnown ? overview.underReplicated() : null);
-        json.writeObjectField("copying", isKnown ? overview.copying() : null);
-        json.writeObjectField("matching", isKnown ? page.matching() : null);
-        json.writeNumberField("offset", query.offset());
-        json.writeArrayFieldStart("rows");
-        for (Overview.Row row : page.rows()) {
-            json.writeStartObject();
-            row(json, row);
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+
+        return Document.of("total", isKnown ? overview.snapshot().partitionCount() : null)
+                .with("leaderless", isKnown ? overview.leaderless() : null)
+                .with("belowMinIsr", isKnown ? overview.belowMinIsr() : null)
+                .with("underReplicated", isKnown ? overview.underReplicated() : null)
+                .with("copying", isKnown ? overview.copying() : null)
+                .with("matching", isKnown ? page.matching() : null)
+                .with("offset", query.offset())
+                .with("rows", Lists.transform(page.rows(), ClusterJson::row));
     }
 
     /**
      * The fields of one partition. Scripts select by {@code condition}, so a partition below min.insync.replicas is
      * still "under-replicated" there.
      */
-    static void row(JsonGenerator json, Overview.Row row) throws IOException {
-        boolean isBelowMinIsr = row.condition() == Overview.Condition.BELOW_MIN_ISR;
-        json.writeStringField("topic", row.topic());
-        json.writeStringField(
-                "condition", (isBelowMinIsr ? Overview.Condition.UNDER_REPLICATED : row.condition()).text());
-        json.writeObjectField("belowMinIsr", row.isUncertain() ? null : isBelowMinIsr);
-        json.writeBooleanField("copying", row.condition() == Overview.Condition.COPYING);
-        json.writeObjectField("minIsr", orNull(row.minIsr()));
-        state(json, row.state(), row.condition() != Overview.Condition.LEADERLESS, row.inSync());
+    static Document row(Overview.Row row) {
+        boolean isBelowMinIsr = row.condition() == Condition.BELOW_MIN_ISR;
+        return Document.of("topic", row.topic())
+                .with("condition", (isBelowMinIsr ? Condition.UNDER_REPLICATED : row.condition()).text())
+                .with("belowMinIsr", row.isUncertain() ? null : isBelowMinIsr)
+                .with("copying", row.condition() == Condition.COPYING)
+                .with("minIsr", row.minIsr())
+                .with(state(row.state(), row.condition() != Condition.LEADERLESS, row.inSync()));
     }
 
-    static Integer orNull(OptionalInt value) {
-        return value.isPresent() ? value.getAsInt() : null;
-    }
-
-    private void controller(JsonGenerator json, MetadataSnapshot now) throws IOException {
-        Optional<Terms.Term> newest = terms.all().stream().findFirst();
-        if (now.controllerId().isEmpty()) {
-            json.writeNullField("controller");
-            return;
-        }
-        int id = now.controllerId().getAsInt();
-        json.writeObjectFieldStart("controller");
-        json.writeNumberField("id", id);
+    private Document controller(int id) {
         // A new controller announces itself before its znode has been read here.
-        Optional<Terms.Term> term = newest.filter(known -> known.controller() == id);
-        if (term.isPresent()) {
-            json.writeNumberField("epoch", term.get().epoch());
-            json.writeNumberField("since", term.get().sinceMs());
-        }
-        json.writeEndObject();
+        return terms.all().stream()
+                .findFirst()
+                .filter(term -> term.controller() == id)
+                .map(term -> Document.of("id", id).with("epoch", term.epoch()).with("since", term.sinceMs()))
+                .orElse(Document.of("id", id));
     }
 
-    private void writeObstacles(JsonGenerator json) throws IOException {
-        json.writeArrayFieldStart("writeObstacles");
-        for (String obstacle : health.get().obstacles()) {
-            json.writeString(obstacle);
-        }
-        json.writeEndArray();
+    private static Document finding(Finding finding) {
+        return Document.of("code", finding.code())
+                .with("level", finding.level())
+                .with("message", finding.message())
+                .with("key", finding.key())
+                .with("nodes", finding.nodes())
+                .with("remedy", finding.remedy());
     }
 
-    private void findings(JsonGenerator json) throws IOException {
-        json.writeArrayFieldStart("findings");
-        for (Finding finding : broker.controller().findings()) {
-            json.writeStartObject();
-            json.writeStringField("code", finding.code());
-            json.writeStringField("level", finding.level().name().toLowerCase(Locale.ROOT));
-            json.writeStringField("message", finding.message());
-            json.writeStringField("key", finding.key().orElse(null));
-            ids(json, "nodes", finding.nodes());
-            json.writeStringField("remedy", finding.remedy());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+    private Document broker(int id, Overview.Load load, MetadataSnapshot now) {
+        Optional<Node> node =
+                history.lastSeen(id).flatMap(seen -> seen.node(broker.listener().value()));
+        return Document.of("id", id)
+                .with("live", now.isAlive(id))
+                .with("address", node.map(it -> it.host() + ":" + it.port()))
+                .with("rack", node.map(Node::rack))
+                .with("leads", load.leads())
+                .with("preferred", load.preferred())
+                .with("stores", load.stores())
+                .with("offline", load.offline());
     }
 
-    private void brokers(JsonGenerator json, Overview overview, Optional<OperationsState> operations)
-            throws IOException {
-        json.writeArrayFieldStart("brokers");
-        for (Map.Entry<Integer, Overview.Load> each : overview.brokers().entrySet()) {
-            int id = each.getKey();
-            json.writeStartObject();
-            json.writeNumberField("id", id);
-            json.writeBooleanField("live", overview.snapshot().isAlive(id));
-            Optional<Node> node = history.lastSeen(id)
-                    .flatMap(seen -> seen.node(broker.listener().value()));
-            json.writeStringField(
-                    "address", node.map(it -> it.host() + ":" + it.port()).orElse(null));
-            json.writeStringField("rack", node.map(Node::rack).orElse(null));
-            json.writeNumberField("leads", each.getValue().leads());
-            json.writeNumberField("preferred", each.getValue().preferred());
-            json.writeNumberField("stores", each.getValue().stores());
-            json.writeNumberField("offline", each.getValue().offline());
-            OperationsJson.writeMarks(json, operations, id);
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+    private static Document state(PartitionMetadata state, boolean isLed, List<Integer> inSync) {
+        return Document.of("partition", state.partition())
+                .with("leader", isLed ? state.leader() : null)
+                .with("preferredLeader", state.replicas().getFirst())
+                .with("leaderEpoch", state.leaderEpoch())
+                .with("replicas", state.replicas())
+                .with("isr", state.isr())
+                .with("inSync", inSync);
     }
 
-    private static void state(JsonGenerator json, PartitionMetadata state, boolean isLed, List<Integer> inSync)
-            throws IOException {
-        json.writeNumberField("partition", state.partition());
-        json.writeObjectField("leader", isLed ? state.leader() : null);
-        json.writeNumberField("preferredLeader", state.replicas().getFirst());
-        json.writeNumberField("leaderEpoch", state.leaderEpoch());
-        ids(json, "replicas", state.replicas());
-        ids(json, "isr", state.isr());
-        ids(json, "inSync", inSync);
+    private static Document term(Terms.Term term) {
+        return Document.of("controller", term.controller())
+                .with("epoch", term.epoch())
+                .with("since", term.sinceMs())
+                .with("stagesMs", term.stagesMs());
     }
 
-    static void ids(JsonGenerator json, String field, List<Integer> ids) throws IOException {
-        json.writeArrayFieldStart(field);
-        for (int id : ids) {
-            json.writeNumber(id);
-        }
-        json.writeEndArray();
+    private static Document change(Change change) {
+        return Document.of("at", change.atMs())
+                .with("topic", change.topic())
+                .with("partition", change.partition())
+                .with("reason", change.reason())
+                .with("before", change.before().map(ClusterJson::shortState))
+                .with("after", change.after().map(ClusterJson::shortState));
     }
 
-    private void terms(JsonGenerator json) throws IOException {
-        json.writeArrayFieldStart("terms");
-        for (Terms.Term term : terms.all()) {
-            json.writeStartObject();
-            json.writeNumberField("controller", term.controller());
-            json.writeNumberField("epoch", term.epoch());
-            json.writeNumberField("since", term.sinceMs());
-            json.writeObjectFieldStart("stagesMs");
-            for (Map.Entry<String, Long> stage : term.stagesMs().entrySet()) {
-                json.writeNumberField(stage.getKey(), stage.getValue());
-            }
-            json.writeEndObject();
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+    private static Document shortState(PartitionMetadata state) {
+        return Document.of("leader", state.hasLeader() ? state.leader() : null).with("isr", state.isr());
     }
 
-    private static void changes(JsonGenerator json, List<Change> changes) throws IOException {
-        json.writeArrayFieldStart("changes");
-        for (Change change : changes) {
-            json.writeStartObject();
-            json.writeNumberField("at", change.atMs());
-            json.writeStringField("topic", change.topic());
-            json.writeNumberField("partition", change.partition());
-            json.writeStringField("reason", change.reason());
-            shortState(json, "before", change.before());
-            shortState(json, "after", change.after());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+    private static Document death(NoticedDeath death) {
+        return Document.of("at", death.noticedMs())
+                .with("node", death.brokerId())
+                .with("evidence", death.evidence());
     }
 
-    private static void shortState(JsonGenerator json, String field, Optional<PartitionMetadata> state)
-            throws IOException {
-        if (state.isEmpty()) {
-            json.writeNullField(field);
-            return;
-        }
-        json.writeObjectFieldStart(field);
-        json.writeObjectField("leader", state.get().hasLeader() ? state.get().leader() : null);
-        ids(json, "isr", state.get().isr());
-        json.writeEndObject();
-    }
-
-    /** What the page draws: when nodes died, and what was announced then. */
-    private void timeline(JsonGenerator json) throws IOException {
-        json.writeArrayFieldStart("deaths");
-        for (NoticedDeath death : broker.controller().deaths()) {
-            json.writeStartObject();
-            json.writeNumberField("at", death.noticedMs());
-            json.writeNumberField("node", death.brokerId());
-            json.writeStringField("evidence", death.evidence());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeArrayFieldStart("moments");
-        for (Moment moment : history.moments()) {
-            json.writeStartObject();
-            json.writeNumberField("at", moment.atMs());
-            if (moment.controller().isPresent()) {
-                json.writeNumberField("controller", moment.controller().getAsInt());
-            } else {
-                json.writeNullField("controller");
-            }
-            ids(json, "live", moment.live());
-            json.writeNumberField("leaderless", moment.leaderless());
-            json.writeNumberField("underReplicated", moment.underReplicated());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+    private static Document moment(Moment moment) {
+        return Document.of("at", moment.atMs())
+                .with("controller", moment.controller())
+                .with("live", moment.live())
+                .with("leaderless", moment.leaderless())
+                .with("underReplicated", moment.underReplicated());
     }
 
     @Override

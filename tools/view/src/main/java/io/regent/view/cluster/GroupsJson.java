@@ -1,8 +1,7 @@
 package io.regent.view.cluster;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.google.common.primitives.Ints;
+import io.regent.admin.groups.GroupReport;
+import io.regent.admin.output.Document;
 import io.regent.admin.reading.Group;
 import io.regent.admin.reading.Groups;
 import io.regent.admin.reading.Reading;
@@ -10,13 +9,10 @@ import io.regent.broker.group.outline.GroupOutline;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Writes groups, their members and their lag. docs/reference/topics-and-groups.md describes each field. Any thread. */
 public final class GroupsJson {
-    private static final JsonFactory JSON = new JsonFactory();
 
     /** The groups in the summary: enough to see who lags. */
     private static final ClusterQuery SUMMARY = new ClusterQuery("", false, 0, 10);
@@ -30,44 +26,33 @@ public final class GroupsJson {
     }
 
     public void writeAll(OutputStream out, ClusterQuery query) throws IOException {
-        try (JsonGenerator json = JSON.createGenerator(out)) {
-            list(json, query);
-        }
+        list(query).writeTo(out);
     }
 
-    /** Starts the reading that {@link #writeSummary} waits for. */
+    /** Starts the reading that {@link #summary} waits for. */
     void prepare() {
         reading.refresh();
     }
 
-    void writeSummary(JsonGenerator json) throws IOException {
-        json.writeFieldName("groups");
-        list(json, SUMMARY);
+    Document summary() {
+        return list(SUMMARY);
     }
 
-    private void list(JsonGenerator json, ClusterQuery query) throws IOException {
+    private Document list(ClusterQuery query) {
         Optional<Reading.Sample<Groups>> sample = reading.get();
         Optional<Groups> groups = sample.map(Reading.Sample::value);
         // An empty list would claim that there are no groups.
         Optional<List<Group>> known = groups.filter(
                         found -> found.isComplete() || !found.all().isEmpty())
                 .map(Groups::all);
-        json.writeStartObject();
-        head(json, sample);
-        json.writeObjectField("total", known.map(List::size).orElse(null));
-        JsonFields.number(json, "lag", groups.map(Groups::lag).orElse(OptionalLong.empty()));
-        JsonFields.number(
-                json,
-                "uncommittedPartitions",
-                groups.map(Groups::uncommittedPartitions).orElse(OptionalLong.empty()));
-        JsonFields.page(
-                json,
-                known.map(all -> all.stream()
-                        .filter(group -> group.id().contains(query.filter()))
-                        .toList()),
-                query,
-                GroupsJson::row);
-        json.writeEndObject();
+        Optional<List<Group>> matching = known.map(all -> all.stream()
+                .filter(group -> group.id().contains(query.filter()))
+                .toList());
+        return head(sample)
+                .with("total", known.map(List::size))
+                .with("lag", groups.map(Groups::lag))
+                .with("uncommittedPartitions", groups.map(Groups::uncommittedPartitions))
+                .with(JsonFields.page(matching, query, GroupsJson::row));
     }
 
     /** Writes one group with its members and partitions, if it is found. */
@@ -80,91 +65,45 @@ public final class GroupsJson {
             return groups.filter(Groups::isComplete).isPresent() ? Lookup.ABSENT : Lookup.NOT_KNOWN;
         }
         Optional<Group.Details> details = group.get().details();
-        try (JsonGenerator json = JSON.createGenerator(out)) {
-            json.writeStartObject();
-            head(json, sample);
-            row(json, group.get());
-            JsonFields.objects(json, "memberRows", details.map(Group.Details::members), GroupsJson::member);
-            JsonFields.page(json, details.map(Group.Details::positions), query, GroupsJson::position);
-            json.writeEndObject();
-        }
+        head(sample)
+                .with(row(group.get()))
+                .with("memberRows", JsonFields.objects(details.map(Group.Details::members), GroupsJson::member))
+                .with(JsonFields.page(
+                        details.map(Group.Details::positions), query, each -> GroupReport.position(each, "committed")))
+                .writeTo(out);
         return Lookup.FOUND;
     }
 
-    private static void head(JsonGenerator json, Optional<Reading.Sample<Groups>> sample) throws IOException {
+    private static Document head(Optional<Reading.Sample<Groups>> sample) {
         List<String> problems = sample.map(found -> found.value().problems()).orElse(NOT_READ);
-        JsonFields.times(json, sample);
-        json.writeBooleanField("complete", problems.isEmpty());
-        JsonFields.texts(json, "problems", Optional.of(problems));
+        return JsonFields.times(sample).with("complete", problems.isEmpty()).with("problems", problems);
     }
 
-    private static void row(JsonGenerator json, Group group) throws IOException {
+    private static Document row(Group group) {
         Optional<Group.Details> details = group.details();
-        json.writeStringField("id", group.id());
-        json.writeStringField(
-                "type", details.map(found -> found.type().toString()).orElse(null));
-        json.writeStringField("state", details.map(Group.Details::state).orElse(null));
-        json.writeNumberField("coordinator", group.coordinator());
-        json.writeObjectField(
-                "members", details.map(found -> found.members().size()).orElse(null));
-        JsonFields.texts(
-                json,
-                "topics",
-                details.map(found -> found.positions().stream()
-                        .map(Group.Position::topic)
-                        .distinct()
-                        .toList()));
-        json.writeObjectField(
-                "partitions", details.map(found -> found.positions().size()).orElse(null));
-        JsonFields.number(json, "lag", group.lag());
-        json.writeObjectField(
-                "uncommittedPartitions",
-                details.map(Group.Details::uncommittedPartitions).orElse(null));
+        return Document.of("id", group.id())
+                .with("type", details.map(found -> found.type().toString()))
+                .with("state", details.map(Group.Details::state))
+                .with("coordinator", group.coordinator())
+                .with("members", details.map(found -> found.members().size()))
+                .with(
+                        "topics",
+                        details.map(found -> found.positions().stream()
+                                .map(Group.Position::topic)
+                                .distinct()
+                                .toList()))
+                .with("partitions", details.map(found -> found.positions().size()))
+                .with("lag", group.lag())
+                .with("uncommittedPartitions", details.map(Group.Details::uncommittedPartitions));
     }
 
-    private static void member(JsonGenerator json, GroupOutline.Member member) throws IOException {
-        json.writeStringField("id", member.id());
-        json.writeStringField("clientId", member.clientId());
-        json.writeStringField("host", member.host());
-        json.writeObjectField(
-                "partitions",
-                member.current().map(known -> known.partitions().size()).orElse(null));
-        assignment(json, "assignment", member.current());
-        assignment(json, "targetAssignment", member.target());
-    }
-
-    private static void assignment(JsonGenerator json, String field, Optional<GroupOutline.Assignment> assignment)
-            throws IOException {
-        if (assignment.isEmpty()) {
-            json.writeNullField(field);
-            return;
-        }
-        json.writeObjectFieldStart(field);
-        JsonFields.objects(
-                json,
-                "topics",
-                Optional.of(List.copyOf(assignment.get().byTopic().entrySet())),
-                GroupsJson::topic);
-        json.writeObjectFieldStart("tasks");
-        for (Map.Entry<String, List<String>> role : assignment.get().tasks().entrySet()) {
-            JsonFields.texts(json, role.getKey(), Optional.of(role.getValue()));
-        }
-        json.writeEndObject();
-        json.writeEndObject();
-    }
-
-    private static void topic(JsonGenerator json, Map.Entry<String, List<Integer>> topic) throws IOException {
-        json.writeStringField("topic", topic.getKey());
-        json.writeFieldName("partitions");
-        json.writeArray(Ints.toArray(topic.getValue()), 0, topic.getValue().size());
-    }
-
-    private static void position(JsonGenerator json, Group.Position position) throws IOException {
-        json.writeStringField("topic", position.topic());
-        json.writeNumberField("partition", position.partition());
-        JsonFields.number(json, "committed", position.committed());
-        JsonFields.number(json, "endOffset", position.end());
-        JsonFields.number(json, "lag", position.lag());
-        json.writeStringField("member", position.member().orElse(null));
+    private static Document member(GroupOutline.Member member) {
+        return Document.of("id", member.id())
+                .with("clientId", member.clientId())
+                .with("host", member.host())
+                .with(
+                        "partitions",
+                        member.current().map(known -> known.partitions().size()))
+                .with(GroupReport.assignments(member));
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.view.cluster;
 
+import io.regent.admin.health.Condition;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
@@ -7,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
@@ -43,24 +43,6 @@ record Overview(
         int copying,
         Set<String> uncertainTopics,
         SortedMap<Integer, Load> brokers) {
-
-    /** The condition of a partition, worst first. */
-    enum Condition {
-        LEADERLESS,
-        BELOW_MIN_ISR,
-        UNDER_REPLICATED,
-        /** It lacks only replicas that a reassignment is adding, and these are online. */
-        COPYING,
-        IN_SYNC;
-
-        /** As in the JSON, where scripts rely on "under-replicated" for a partition that is copied. */
-        String text() {
-            return (this == COPYING ? UNDER_REPLICATED : this)
-                    .name()
-                    .toLowerCase(Locale.ROOT)
-                    .replace('_', '-');
-        }
-    }
 
     /**
      * @param inSync the live members of its ISR
@@ -171,36 +153,15 @@ record Overview(
                             Math.min(setting.getAsInt(), state.replicas().size()));
             List<Integer> inSync = snapshot.aliveIsr(state);
             TopicPartition partition = new TopicPartition(topic.name(), state.partition());
-            Condition condition = condition(
-                    snapshot,
-                    state,
-                    inSync,
-                    minIsr,
-                    id -> added.contains(partition, id) || criteria.listed().contains(partition, id));
+            IntPredicate isCopying = id -> isOnline(snapshot, state, id)
+                    && (added.contains(partition, id) || criteria.listed().contains(partition, id));
+            Condition condition = snapshot.isAlive(state.leader())
+                    ? Condition.ofLed(state.replicas(), inSync, minIsr.orElse(0), isCopying)
+                    : Condition.LEADERLESS;
             boolean dependsOnMinIsr =
                     condition != Condition.LEADERLESS && (isUncapped || condition != Condition.IN_SYNC);
             return new Row(topic.name(), state, inSync, condition, minIsr, dependsOnMinIsr && minIsr.isEmpty());
         });
-    }
-
-    private static Condition condition(
-            MetadataSnapshot snapshot,
-            PartitionMetadata state,
-            List<Integer> inSync,
-            OptionalInt minIsr,
-            IntPredicate isAdded) {
-        if (!snapshot.isAlive(state.leader())) {
-            return Condition.LEADERLESS;
-        }
-        if (inSync.size() < minIsr.orElse(0)) {
-            return Condition.BELOW_MIN_ISR;
-        }
-        if (inSync.size() >= state.replicas().size()) {
-            return Condition.IN_SYNC;
-        }
-        boolean lacksOnlyCopies = state.replicas().stream()
-                .allMatch(id -> inSync.contains(id) || (isOnline(snapshot, state, id) && isAdded.test(id)));
-        return lacksOnlyCopies ? Condition.COPYING : Condition.UNDER_REPLICATED;
     }
 
     private static boolean isOnline(MetadataSnapshot snapshot, PartitionMetadata state, int brokerId) {

@@ -1,10 +1,9 @@
 package io.regent.view.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import io.regent.admin.output.Document;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -77,42 +76,23 @@ final class ReassignmentsJson {
         return new TopicPartition(reassignment.topic(), reassignment.partition());
     }
 
-    static void write(JsonGenerator json, Optional<List<Move>> known, MetadataSnapshot now) throws IOException {
-        if (known.isEmpty()) {
-            json.writeNullField("reassignments");
-            return;
-        }
-        json.writeArrayFieldStart("reassignments");
-        for (Move move : known.get()) {
-            write(json, move, now);
-        }
-        json.writeEndArray();
-    }
-
-    private static void write(JsonGenerator json, Move move, MetadataSnapshot now) throws IOException {
+    static Document of(Move move, MetadataSnapshot now) {
         Reassignment each = move.reassignment();
         Optional<Integer> source =
                 now.partition(partition(each)).map(PartitionMetadata::leader).filter(now::isAlive);
         Optional<String> obstacle =
                 source.isEmpty() ? Optional.of("the partition has no leader to copy from") : obstacle(each, now);
         long rate = move.bytesPerSecond().orElse(0);
-        json.writeStartObject();
-        json.writeStringField("topic", each.topic());
-        json.writeNumberField("partition", each.partition());
-        ClusterJson.ids(json, "adding", each.adding());
-        ClusterJson.ids(json, "removing", each.removing());
-        json.writeObjectField("source", source.orElse(null));
-        json.writeNumberField("bytesDone", each.bytesDone());
-        json.writeNumberField("bytesToDo", each.bytesToDo());
-        JsonFields.number(json, "bytesPerSecond", move.bytesPerSecond());
-        JsonFields.number(
-                json,
-                "secondsLeft",
-                rate == 0 || obstacle.isPresent()
-                        ? OptionalLong.empty()
-                        : OptionalLong.of(Math.ceilDiv(each.bytesToDo(), rate)));
-        json.writeStringField("obstacle", obstacle.orElse(null));
-        json.writeEndObject();
+        return Document.of("topic", each.topic())
+                .with("partition", each.partition())
+                .with("adding", each.adding())
+                .with("removing", each.removing())
+                .with("source", source)
+                .with("bytesDone", each.bytesDone())
+                .with("bytesToDo", each.bytesToDo())
+                .with("bytesPerSecond", move.bytesPerSecond())
+                .with("secondsLeft", rate == 0 || obstacle.isPresent() ? null : Math.ceilDiv(each.bytesToDo(), rate))
+                .with("obstacle", obstacle);
     }
 
     /** A reassignment ends only when its whole target is in sync, including the replicas that it keeps. */

@@ -1,6 +1,7 @@
 package io.regent.view.cluster;
 
 import com.google.common.collect.Comparators;
+import io.regent.admin.health.Condition;
 import io.regent.broker.metadata.TopicMetadata;
 import java.util.Comparator;
 import java.util.List;
@@ -16,19 +17,18 @@ import org.apache.kafka.common.internals.Topic;
  */
 record TopicHealth(
         TopicMetadata topic,
-        Overview.Condition condition,
+        Condition condition,
         int leaderless,
         OptionalLong belowMinIsr,
         int underReplicated,
         int copying) {
 
     /** The topics of users first, and among them the worst first, then by name. */
-    static List<TopicHealth> matching(Overview overview, ClusterQuery query) {
+    static List<TopicHealth> matching(Overview overview, String filter, boolean troubledOnly) {
         Map<String, List<Overview.Row>> troubled =
                 overview.troubled().stream().collect(Collectors.groupingBy(Overview.Row::topic));
         return overview.topics().stream()
-                .filter(topic -> topic.name().contains(query.filter())
-                        && (!query.troubled() || troubled.containsKey(topic.name())))
+                .filter(topic -> topic.name().contains(filter) && (!troubledOnly || troubled.containsKey(topic.name())))
                 .map(topic -> of(overview, topic, troubled.getOrDefault(topic.name(), List.of())))
                 .sorted(Comparator.comparing(TopicHealth::isInternal).thenComparing(TopicHealth::condition))
                 .toList();
@@ -36,7 +36,7 @@ record TopicHealth(
 
     /** @param rows at least its unhealthy partitions */
     static TopicHealth of(Overview overview, TopicMetadata topic, List<Overview.Row> rows) {
-        Overview.Condition worst = Overview.Condition.IN_SYNC;
+        Condition worst = Condition.IN_SYNC;
         int leaderless = 0;
         int belowMinIsr = 0;
         int underReplicated = 0;

@@ -1,7 +1,6 @@
 package io.regent.view.cluster;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import io.regent.admin.output.Document;
 import io.regent.admin.reading.ClusterReadings;
 import io.regent.admin.reading.Logs;
 import io.regent.admin.reading.Reading;
@@ -23,7 +22,6 @@ import java.util.function.Supplier;
  * each field. Any thread.
  */
 public final class TopicsJson {
-    private static final JsonFactory JSON = new JsonFactory();
 
     /** Enough for a healthy ZooKeeper. */
     private static final long SETTINGS_WAIT_MS = 200;
@@ -55,14 +53,14 @@ public final class TopicsJson {
     public void writeAll(OutputStream out, ClusterQuery query) throws IOException {
         // An empty list would claim that there are no topics.
         Optional<Overview> overview = overview().filter(now -> !now.topics().isEmpty() || hasAllTopics());
-        Optional<List<TopicHealth>> matching = overview.map(now -> TopicHealth.matching(now, query));
-        try (JsonGenerator json = JSON.createGenerator(out)) {
-            Logs logs = start(json);
-            json.writeObjectField(
-                    "total", overview.map(now -> now.topics().size()).orElse(null));
-            JsonFields.page(json, matching, query, (into, health) -> row(into, health, logs.of(health.topic())));
-            json.writeEndObject();
-        }
+        Optional<List<TopicHealth>> matching =
+                overview.map(now -> TopicHealth.matching(now, query.filter(), query.troubled()));
+        var sample = readings.logs().get();
+        head(sample)
+                .with("total", overview.map(now -> now.topics().size()))
+                .with(JsonFields.page(
+                        matching, query, health -> row(health, logs(sample).of(health.topic()))))
+                .writeTo(out);
     }
 
     /** Writes one topic with its settings and its partitions, the worst first, if it is found. */
@@ -77,22 +75,14 @@ public final class TopicsJson {
                 .rows(topic.get())
                 .sorted(Comparator.comparing(Overview.Row::condition))
                 .toList();
-        try (JsonGenerator json = JSON.createGenerator(out)) {
-            Logs.OfTopic logs = start(json).of(topic.get());
-            row(json, TopicHealth.of(overview.get(), topic.get(), rows), logs);
-            JsonFields.objects(
-                    json,
-                    "settings",
-                    settings.join().map(found -> List.copyOf(new TreeMap<>(found).entrySet())),
-                    TopicsJson::setting);
-            JsonFields.page(
-                    json,
-                    Optional.of(rows),
-                    query,
-                    (into, row) ->
-                            partition(into, row, logs.partition(row.state().partition())));
-            json.writeEndObject();
-        }
+        var sample = readings.logs().get();
+        Logs.OfTopic logs = logs(sample).of(topic.get());
+        var sorted = settings.join().map(found -> List.copyOf(new TreeMap<>(found).entrySet()));
+        head(sample)
+                .with(row(TopicHealth.of(overview.get(), topic.get(), rows), logs))
+                .with("settings", JsonFields.objects(sorted, TopicsJson::setting))
+                .with(JsonFields.page(Optional.of(rows), query, row -> partition(row, logs)))
+                .writeTo(out);
         return Lookup.FOUND;
     }
 
@@ -111,61 +101,65 @@ public final class TopicsJson {
     public void writeDisks(OutputStream out) throws IOException {
         Optional<List<Integer>> brokers =
                 overview().map(now -> List.copyOf(now.brokers().keySet()));
-        try (JsonGenerator json = JSON.createGenerator(out)) {
-            Logs logs = start(json);
-            JsonFields.objects(json, "brokers", brokers, (into, id) -> {
-                into.writeNumberField("id", id);
-                JsonFields.objects(
-                        into, "dirs", Optional.ofNullable(logs.disks().get(id)), TopicsJson::directory);
-            });
-            json.writeEndObject();
-        }
+        var sample = readings.logs().get();
+        head(sample)
+                .with("brokers", JsonFields.objects(brokers, id -> disks(id, logs(sample))))
+                .writeTo(out);
     }
 
-    /** Waits a moment for the logs, and begins the object with what is known of their reading. */
-    private Logs start(JsonGenerator json) throws IOException {
-        Optional<Reading.Sample<Logs>> sample = readings.logs().get();
-        Logs logs = sample.map(Reading.Sample::value).orElse(Logs.NOT_KNOWN);
-        json.writeStartObject();
-        JsonFields.times(json, sample);
-        JsonFields.texts(json, "problems", Optional.of(logs.problems()));
-        return logs;
+    private static Document disks(int id, Logs logs) {
+        return Document.of("id", id)
+                .with(
+                        "dirs",
+                        JsonFields.objects(Optional.ofNullable(logs.disks().get(id)), TopicsJson::directory));
     }
 
-    private static void row(JsonGenerator json, TopicHealth health, Logs.OfTopic logs) throws IOException {
-        json.writeStringField("name", health.topic().name());
-        json.writeBooleanField("internal", health.isInternal());
-        json.writeNumberField("partitions", health.topic().partitionCount());
-        json.writeNumberField("replicationFactor", health.replicationFactor());
-        json.writeStringField("condition", health.condition().text());
-        json.writeNumberField("leaderless", health.leaderless());
-        JsonFields.number(json, "belowMinIsr", health.belowMinIsr());
-        json.writeNumberField("underReplicated", health.underReplicated());
-        json.writeNumberField("copying", health.copying());
-        JsonFields.number(json, "bytes", logs.bytes());
-        JsonFields.number(json, "bytesOnDisk", logs.bytesOnDisk());
-        JsonFields.number(json, "records", logs.records());
-        JsonFields.rate(json, "recordsPerSecond", logs.recordsPerSecond());
-        JsonFields.rate(json, "bytesPerSecond", logs.bytesPerSecond());
+    private static Logs logs(Optional<Reading.Sample<Logs>> sample) {
+        return sample.map(Reading.Sample::value).orElse(Logs.NOT_KNOWN);
     }
 
-    private static void setting(JsonGenerator json, Map.Entry<String, String> setting) throws IOException {
-        json.writeStringField("key", setting.getKey());
-        json.writeStringField("value", setting.getValue());
+    private static Document head(Optional<Reading.Sample<Logs>> sample) {
+        return JsonFields.times(sample).with("problems", logs(sample).problems());
     }
 
-    private static void partition(JsonGenerator json, Overview.Row row, Logs.OfPartition log) throws IOException {
-        ClusterJson.row(json, row);
-        JsonFields.number(json, "bytes", log.bytes());
-        JsonFields.number(json, "startOffset", log.start());
-        JsonFields.number(json, "endOffset", log.end());
+    private static Optional<Double> rounded(double rate) {
+        return Double.isNaN(rate) ? Optional.empty() : Optional.of(Math.round(rate * 1e3) / 1e3);
     }
 
-    private static void directory(JsonGenerator json, Logs.Directory directory) throws IOException {
-        json.writeStringField("path", directory.path());
-        JsonFields.number(json, "bytes", directory.bytes());
-        JsonFields.number(json, "totalBytes", directory.totalBytes());
-        JsonFields.number(json, "usableBytes", directory.usableBytes());
-        json.writeStringField("error", directory.error().orElse(null));
+    private static Document row(TopicHealth health, Logs.OfTopic logs) {
+        return Document.of("name", health.topic().name())
+                .with("internal", health.isInternal())
+                .with("partitions", health.topic().partitionCount())
+                .with("replicationFactor", health.replicationFactor())
+                .with("condition", health.condition().text())
+                .with("leaderless", health.leaderless())
+                .with("belowMinIsr", health.belowMinIsr())
+                .with("underReplicated", health.underReplicated())
+                .with("copying", health.copying())
+                .with("bytes", logs.bytes())
+                .with("bytesOnDisk", logs.bytesOnDisk())
+                .with("records", logs.records())
+                .with("recordsPerSecond", rounded(logs.recordsPerSecond()))
+                .with("bytesPerSecond", rounded(logs.bytesPerSecond()));
+    }
+
+    private static Document setting(Map.Entry<String, String> setting) {
+        return Document.of("key", setting.getKey()).with("value", setting.getValue());
+    }
+
+    private static Document partition(Overview.Row row, Logs.OfTopic logs) {
+        Logs.OfPartition log = logs.partition(row.state().partition());
+        return ClusterJson.row(row)
+                .with("bytes", log.bytes())
+                .with("startOffset", log.start())
+                .with("endOffset", log.end());
+    }
+
+    private static Document directory(Logs.Directory directory) {
+        return Document.of("path", directory.path())
+                .with("bytes", directory.bytes())
+                .with("totalBytes", directory.totalBytes())
+                .with("usableBytes", directory.usableBytes())
+                .with("error", directory.error());
     }
 }

@@ -1,10 +1,10 @@
 package io.regent.view.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Lists;
 import com.yammer.metrics.core.Gauge;
 import com.yammer.metrics.core.MetricName;
+import io.regent.admin.output.Document;
 import io.regent.broker.txn.OpenTransaction;
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -46,38 +46,30 @@ final class TransactionsJson {
         return latest.read();
     }
 
-    static void write(JsonGenerator json, Optional<Sample> known) throws IOException {
-        if (known.isEmpty()) {
-            json.writeNullField("transactions");
-            return;
-        }
-        Sample sample = known.get();
+    static Document of(Sample sample) {
         List<OpenTransaction> shown = sample.open().stream()
                 .sorted(Comparator.comparing((OpenTransaction each) -> !each.isLate(sample.atMs()))
                         .thenComparingLong(OpenTransaction::startedMs))
                 .limit(SHOWN)
                 .toList();
-        json.writeObjectFieldStart("transactions");
-        json.writeNumberField("at", sample.atMs());
-        json.writeNumberField("open", sample.open().size());
-        json.writeNumberField(
-                "late",
-                sample.open().stream()
-                        .filter(each -> each.isLate(sample.atMs()))
-                        .count());
-        json.writeNumberField("latePartitions", sample.latePartitions());
-        json.writeArrayFieldStart("rows");
-        for (OpenTransaction each : shown) {
-            json.writeStartObject();
-            json.writeStringField("id", each.id());
-            json.writeStringField("state", each.state());
-            json.writeNumberField("since", each.startedMs());
-            json.writeNumberField("timeoutMs", each.timeoutMs());
-            json.writeNumberField("partitions", each.partitions());
-            json.writeBooleanField("late", each.isLate(sample.atMs()));
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+
+        return Document.of("at", sample.atMs())
+                .with("open", sample.open().size())
+                .with(
+                        "late",
+                        sample.open().stream()
+                                .filter(each -> each.isLate(sample.atMs()))
+                                .count())
+                .with("latePartitions", sample.latePartitions())
+                .with("rows", Lists.transform(shown, each -> row(each, sample)));
+    }
+
+    private static Document row(OpenTransaction each, Sample sample) {
+        return Document.of("id", each.id())
+                .with("state", each.state())
+                .with("since", each.startedMs())
+                .with("timeoutMs", each.timeoutMs())
+                .with("partitions", each.partitions())
+                .with("late", each.isLate(sample.atMs()));
     }
 }

@@ -3,6 +3,7 @@ package io.regent.view.cluster;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.admin.health.Condition;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.view.FakeCluster;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ class ClusterHistoryTest {
         assertThat(history.changes(Integer.MAX_VALUE)).hasSize(ClusterHistory.KEPT_CHANGES);
     }
 
-    private Overview.Condition conditionAfter(List<Integer> live, List<Integer> isr, List<Integer> replicas) {
+    private Condition conditionAfter(List<Integer> live, List<Integer> isr, List<Integer> replicas) {
         announce(1, live, state("orders", 0, 1, isr, replicas));
         return history.overview().page("", false, 0, 1).rows().getFirst().condition();
     }
@@ -64,10 +65,10 @@ class ClusterHistoryTest {
     @Test
     void anAddedReplicaIsNoFaultUntilItHasBeenInSync() {
         List<Integer> both = List.of(1, 2);
-        assertThat(conditionAfter(both, List.of(1), List.of(1))).isEqualTo(Overview.Condition.IN_SYNC);
-        assertThat(conditionAfter(both, List.of(1), both)).isEqualTo(Overview.Condition.COPYING);
-        assertThat(conditionAfter(both, both, both)).isEqualTo(Overview.Condition.IN_SYNC);
-        assertThat(conditionAfter(both, List.of(1), both)).isEqualTo(Overview.Condition.UNDER_REPLICATED);
+        assertThat(conditionAfter(both, List.of(1), List.of(1))).isEqualTo(Condition.IN_SYNC);
+        assertThat(conditionAfter(both, List.of(1), both)).isEqualTo(Condition.COPYING);
+        assertThat(conditionAfter(both, both, both)).isEqualTo(Condition.IN_SYNC);
+        assertThat(conditionAfter(both, List.of(1), both)).isEqualTo(Condition.UNDER_REPLICATED);
     }
 
     @Test
@@ -75,12 +76,12 @@ class ClusterHistoryTest {
         List<Integer> all = List.of(1, 2, 3);
         List<Integer> old = List.of(1, 2);
         cluster.reassignments = List.of(new Reassignment("orders", 0, List.of(3), List.of(), 0, 1, List.of()));
-        assertThat(conditionAfter(all, old, all)).isEqualTo(Overview.Condition.COPYING);
+        assertThat(conditionAfter(all, old, all)).isEqualTo(Condition.COPYING);
 
-        assertThat(conditionAfter(old, old, all)).isEqualTo(Overview.Condition.UNDER_REPLICATED);
-        assertThat(conditionAfter(all, List.of(1), all)).isEqualTo(Overview.Condition.UNDER_REPLICATED);
+        assertThat(conditionAfter(old, old, all)).isEqualTo(Condition.UNDER_REPLICATED);
+        assertThat(conditionAfter(all, List.of(1), all)).isEqualTo(Condition.UNDER_REPLICATED);
         cluster.configure("orders", Map.of("min.insync.replicas", "3"));
-        assertThat(conditionAfter(all, old, all)).isEqualTo(Overview.Condition.BELOW_MIN_ISR);
+        assertThat(conditionAfter(all, old, all)).isEqualTo(Condition.BELOW_MIN_ISR);
     }
 
     @Test

@@ -2,14 +2,12 @@ package io.regent.view.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.admin.output.JsonText;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.view.FakeCluster;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -26,13 +24,8 @@ class ReassignmentsJsonTest {
         cluster.announce(live, List.of(FakeCluster.state("orders", 0, 1, List.of(1), List.of(2, 1))));
         cluster.reassignments = List.of(
                 new Reassignment("orders", 0, List.of(2), List.of(1), bytesDone, 40_000_000 - bytesDone, unmeasured));
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            json.writeStartObject();
-            ReassignmentsJson.write(json, reassignments.read().join(), cluster.metadata.current());
-            json.writeEndObject();
-        }
-        return new ObjectMapper().readTree(text.toString()).at("/reassignments/0");
+        var move = reassignments.read().join().orElseThrow().getFirst();
+        return new ObjectMapper().readTree(JsonText.of(ReassignmentsJson.of(move, cluster.metadata.current())));
     }
 
     @Test

@@ -7,7 +7,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.BrokerDetails;
 import io.regent.admin.connect.ClusterClient;
-import io.regent.admin.groups.Groups;
+import io.regent.admin.groups.GroupReader;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,7 +67,7 @@ public record UncleanLoss(TopicPartition partition, int candidate, Map<Integer, 
 
     private static Map<TopicPartition, Long> highestCommits(ClusterClient cluster, Consumer<String> warnings) {
         try {
-            return Groups.read(cluster, List.of(), warnings).stream()
+            return GroupReader.read(cluster, List.of(), warnings).stream()
                     .flatMap(group -> group.commits().entrySet().stream())
                     .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Math::max));
         } catch (CommandFailure e) {

@@ -1,5 +1,6 @@
 package io.regent.cli.common;
 
+import io.regent.admin.common.CommandFailure;
 import io.regent.common.Printable;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -134,5 +135,20 @@ public final class UnitOptions {
 
     private static TypeConversionException invalid(String text, String reason) {
         return new TypeConversionException("'" + Printable.of(text) + "' " + reason);
+    }
+
+    /** Brokers take the times and sizes in settings only as plain numbers. */
+    public static String withoutUnit(String key, String value) {
+        try {
+            if (value.matches("\\d.*\\p{Alpha}") && key.endsWith(".ms")) {
+                return Long.toString(parseDuration(value).toMillis());
+            }
+            if (value.matches("\\d.*\\p{Alpha}") && key.endsWith(".bytes")) {
+                return Long.toString(parseSize(value));
+            }
+            return value;
+        } catch (TypeConversionException e) {
+            throw new CommandFailure("--config " + key + ": " + e.getMessage(), e);
+        }
     }
 }

@@ -5,8 +5,8 @@ import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.groups.GroupReader;
 import io.regent.admin.groups.GroupReport;
-import io.regent.admin.groups.Groups;
 import io.regent.admin.output.Cells;
 import io.regent.admin.output.Output;
 import io.regent.admin.topics.Selection;
@@ -60,8 +60,9 @@ final class GroupDeleteCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (ClusterClient cluster = options.connect(timeout.get())) {
-            List<String> existing = ifExists ? Groups.existing(cluster, names) : names;
-            List<GroupReport> groups = existing.isEmpty() ? List.of() : Groups.read(cluster, existing, options::warn);
+            List<String> existing = ifExists ? GroupReader.existing(cluster, names) : names;
+            List<GroupReport> groups =
+                    existing.isEmpty() ? List.of() : GroupReader.read(cluster, existing, options::warn);
             if (!ifExists) {
                 groups.forEach(this::requireOffsets);
             }

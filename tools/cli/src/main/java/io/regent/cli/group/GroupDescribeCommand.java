@@ -1,8 +1,8 @@
 package io.regent.cli.group;
 
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.groups.GroupReader;
 import io.regent.admin.groups.GroupReport;
-import io.regent.admin.groups.Groups;
 import io.regent.admin.output.Cells;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
@@ -30,7 +30,7 @@ final class GroupDescribeCommand implements Runnable {
     @Override
     public void run() {
         try (ClusterClient cluster = options.connect(timeout.get())) {
-            List<GroupReport> groups = Groups.read(cluster, names, options::warn);
+            List<GroupReport> groups = GroupReader.read(cluster, names, options::warn);
             options.output()
                     .result(
                             groups.isEmpty()

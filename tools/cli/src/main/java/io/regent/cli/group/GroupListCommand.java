@@ -1,8 +1,8 @@
 package io.regent.cli.group;
 
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.groups.GroupReader;
 import io.regent.admin.groups.GroupReport;
-import io.regent.admin.groups.Groups;
 import io.regent.admin.output.Cells;
 import io.regent.admin.output.TextTable;
 import io.regent.cli.client.ClientOptions;
@@ -24,7 +24,7 @@ final class GroupListCommand implements Runnable {
     @Override
     public void run() {
         try (ClusterClient cluster = options.connect(timeout.get())) {
-            List<GroupReport> groups = Groups.read(cluster, List.of(), options::warn);
+            List<GroupReport> groups = GroupReader.read(cluster, List.of(), options::warn);
             TextTable table = new TextTable("NAME", "STATE", "MEMBERS", "LAG", "TOPICS", "TYPE");
             groups.forEach(each -> table.row(
                     each.group().id(),

@@ -6,8 +6,8 @@ import com.google.common.collect.Sets;
 import com.google.common.math.LongMath;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.groups.GroupReader;
 import io.regent.admin.groups.GroupReport;
-import io.regent.admin.groups.Groups;
 import io.regent.admin.topics.LogRanges;
 import io.regent.admin.topics.Selection;
 import io.regent.cli.client.ClientOptions;
@@ -80,11 +80,11 @@ final class GroupResetCommand implements Callable<Integer> {
             throw new CommandFailure("the name of the group is empty");
         }
         try (ClusterClient cluster = options.connect(timeout.get())) {
-            Optional<GroupReport> group =
-                    topics.isEmpty() || Groups.existing(cluster, List.of(name)).contains(name)
-                            ? Optional.of(Groups.read(cluster, List.of(name), options::warn)
-                                    .getFirst())
-                            : Optional.empty();
+            Optional<GroupReport> group = topics.isEmpty()
+                            || GroupReader.existing(cluster, List.of(name)).contains(name)
+                    ? Optional.of(GroupReader.read(cluster, List.of(name), options::warn)
+                            .getFirst())
+                    : Optional.empty();
             Optional<String> inUse = group.flatMap(GroupReport::whyInUse);
             if (inUse.isPresent() && execute.isGiven()) {
                 throw new CommandFailure(inUse.get());

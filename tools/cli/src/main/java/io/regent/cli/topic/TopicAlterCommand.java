@@ -3,10 +3,13 @@ package io.regent.cli.topic;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.topics.TopicChange;
+import io.regent.admin.topics.TopicSettings;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.ExecuteOption;
 import io.regent.cli.client.Outcomes;
 import io.regent.cli.client.RequestTimeout;
+import io.regent.cli.common.UnitOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,7 +96,7 @@ final class TopicAlterCommand implements Callable<Integer> {
 
     private Map<String, Optional<String>> wantedSettings() {
         Map<String, Optional<String>> wanted = new TreeMap<>();
-        settings.forEach((key, value) -> wanted.put(key, Optional.of(TopicSettings.withoutUnit(key, value))));
+        settings.forEach((key, value) -> wanted.put(key, Optional.of(UnitOptions.withoutUnit(key, value))));
         for (String key : removed) {
             if (settings.containsKey(key)) {
                 throw new CommandFailure("give " + key + " to either --config or --delete-config, not both");

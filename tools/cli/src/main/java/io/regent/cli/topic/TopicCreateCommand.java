@@ -5,9 +5,12 @@ import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.topics.TopicReport;
+import io.regent.admin.topics.TopicSettings;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.Outcomes;
 import io.regent.cli.client.RequestTimeout;
+import io.regent.cli.common.UnitOptions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +104,7 @@ final class TopicCreateCommand implements Callable<Integer> {
         count.ifPresent(value -> CommandFailure.requireWithin("--partitions", value, 1, Integer.MAX_VALUE));
         factor.ifPresent(value -> CommandFailure.requireWithin("--replication-factor", value, 1, Short.MAX_VALUE));
         return new NewTopic(name, count, factor.map(Integer::shortValue))
-                .configs(Map.copyOf(Maps.transformEntries(settings, TopicSettings::withoutUnit)));
+                .configs(Map.copyOf(Maps.transformEntries(settings, UnitOptions::withoutUnit)));
     }
 
     private TopicMetadata awaitUsable(ClusterClient cluster, String name) {
@@ -120,7 +123,7 @@ final class TopicCreateCommand implements Callable<Integer> {
 
     private static void addCreated(TopicMetadata topic, Outcomes outcomes) {
         int count = topic.partitionMetadata().size();
-        int factor = TopicListCommand.replicationFactor(topic);
+        int factor = TopicReport.replicationFactor(topic);
         outcomes.add(
                 topic.topic(),
                 "created",

@@ -3,6 +3,8 @@ package io.regent.cli.topic;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.Cells;
+import io.regent.admin.topics.TopicReport;
+import io.regent.admin.topics.TopicSettings;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
 import java.util.List;

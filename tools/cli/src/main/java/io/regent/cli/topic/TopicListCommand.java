@@ -3,6 +3,7 @@ package io.regent.cli.topic;
 import com.google.common.collect.ImmutableMap;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.TextTable;
+import io.regent.admin.topics.TopicReport;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
 import java.util.ArrayList;
@@ -35,7 +36,10 @@ final class TopicListCommand implements Runnable {
             for (TopicMetadata topic : cluster.topics()) {
                 if (internal || !topic.isInternal()) {
                     int partitions = topic.partitionMetadata().size();
-                    table.row(topic.topic(), Integer.toString(partitions), Integer.toString(replicationFactor(topic)));
+                    table.row(
+                            topic.topic(),
+                            Integer.toString(partitions),
+                            Integer.toString(TopicReport.replicationFactor(topic)));
                     documents.add(ImmutableMap.of(
                             "name",
                             topic.topic(),
@@ -44,18 +48,10 @@ final class TopicListCommand implements Runnable {
                             "partitions",
                             partitions,
                             "replicationFactor",
-                            replicationFactor(topic)));
+                            TopicReport.replicationFactor(topic)));
                 }
             }
             options.output().result(table.lines(), Map.of("topics", documents));
         }
-    }
-
-    /** The fewest replicas of a partition, since one that is being moved has more. */
-    static int replicationFactor(TopicMetadata topic) {
-        return topic.partitionMetadata().stream()
-                .mapToInt(partition -> partition.replicaIds.size())
-                .min()
-                .orElse(0);
     }
 }

@@ -6,6 +6,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.topics.LogRanges;
 import io.regent.admin.topics.Selection;
+import io.regent.admin.topics.TopicSettings;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.ExecuteOption;
 import io.regent.cli.client.PartitionChanges;

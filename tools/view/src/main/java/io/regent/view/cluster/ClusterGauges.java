@@ -1,5 +1,6 @@
 package io.regent.view.cluster;
 
+import io.regent.admin.health.Overview;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;

@@ -1,6 +1,10 @@
 package io.regent.view.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.regent.admin.health.AddedReplicas;
+import io.regent.admin.health.Change;
+import io.regent.admin.health.HealthCriteria;
+import io.regent.admin.health.Overview;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;

@@ -1,5 +1,6 @@
 package io.regent.view.cluster;
 
+import io.regent.admin.health.AddedReplicas;
 import io.regent.admin.output.Document;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.MetadataSnapshot;

@@ -1,5 +1,8 @@
 package io.regent.view.cluster;
 
+import io.regent.admin.health.AddedReplicas;
+import io.regent.admin.health.Overview;
+import io.regent.admin.health.TopicHealth;
 import io.regent.admin.output.Document;
 import io.regent.admin.reading.ClusterReadings;
 import io.regent.admin.reading.Logs;

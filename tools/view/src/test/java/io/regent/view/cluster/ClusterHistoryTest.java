@@ -3,7 +3,10 @@ package io.regent.view.cluster;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.admin.health.AddedReplicas;
+import io.regent.admin.health.Change;
 import io.regent.admin.health.Condition;
+import io.regent.admin.health.HealthCriteria;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.view.FakeCluster;
 import java.util.ArrayList;

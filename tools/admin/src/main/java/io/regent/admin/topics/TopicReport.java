@@ -1,4 +1,4 @@
-package io.regent.cli.topic;
+package io.regent.admin.topics;
 
 import com.google.common.collect.ImmutableMap;
 import io.regent.admin.common.Units;
@@ -25,7 +25,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  * @param starts the log start offsets that are known
  * @param ends the high watermarks that are known
  */
-record TopicReport(
+public record TopicReport(
         TopicMetadata topic,
         Optional<Config> settings,
         Map<TopicPartition, Long> starts,
@@ -37,10 +37,10 @@ record TopicReport(
             TopicConfig.RETENTION_MS_CONFIG,
             TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
 
-    List<String> lines(boolean allSettings) {
+    public List<String> lines(boolean allSettings) {
         String title = "Topic " + topic.topic() + ": "
                 + Units.count(topic.partitionMetadata().size(), "partition") + ", replication factor "
-                + TopicListCommand.replicationFactor(topic);
+                + replicationFactor(topic);
         TextTable table = new TextTable("SETTING", "VALUE", "SOURCE");
         entries()
                 .filter(entry -> allSettings || ALWAYS_SHOWN.contains(entry.name()) || !entry.isDefault())
@@ -60,7 +60,7 @@ record TopicReport(
                 partitions.lines()));
     }
 
-    Map<String, Object> document() {
+    public Map<String, Object> document() {
         Map<String, Object> described = new LinkedHashMap<>();
         entries()
                 .forEach(entry -> described.put(
@@ -69,7 +69,7 @@ record TopicReport(
         return ImmutableMap.of(
                 "name", topic.topic(),
                 "internal", topic.isInternal(),
-                "replicationFactor", TopicListCommand.replicationFactor(topic),
+                "replicationFactor", replicationFactor(topic),
                 "settings", settings.map(known -> described),
                 "partitions",
                         partitions()
@@ -109,5 +109,13 @@ record TopicReport(
             case DEFAULT_CONFIG -> "default";
             default -> "broker";
         };
+    }
+
+    /** The fewest replicas of a partition, since one that is being moved has more. */
+    public static int replicationFactor(TopicMetadata topic) {
+        return topic.partitionMetadata().stream()
+                .mapToInt(partition -> partition.replicaIds.size())
+                .min()
+                .orElse(0);
     }
 }

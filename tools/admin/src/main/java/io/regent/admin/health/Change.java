@@ -1,4 +1,4 @@
-package io.regent.view.cluster;
+package io.regent.admin.health;
 
 import io.regent.broker.metadata.PartitionMetadata;
 import java.util.Optional;
@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param before empty for a new partition
  * @param after empty for a deleted one
  */
-record Change(
+public record Change(
         long atMs,
         String topic,
         int partition,

@@ -1,4 +1,4 @@
-package io.regent.view.cluster;
+package io.regent.admin.health;
 
 import io.regent.broker.cluster.feed.TopicSettingsSnapshot;
 import java.util.Map;
@@ -12,7 +12,7 @@ import java.util.Set;
  * @param defaultMinIsr by broker, where it is known; the others are assumed to have that of this node
  * @param listed the added replicas in the controller's list of reassignments
  */
-record HealthCriteria(
+public record HealthCriteria(
         TopicSettingsSnapshot settings,
         Set<Integer> withUncappedMinIsr,
         Map<Integer, Integer> defaultMinIsr,

@@ -1,7 +1,6 @@
-package io.regent.view.cluster;
+package io.regent.admin.health;
 
 import com.google.common.collect.Comparators;
-import io.regent.admin.health.Condition;
 import io.regent.broker.metadata.TopicMetadata;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +14,7 @@ import org.apache.kafka.common.internals.Topic;
  *
  * @param condition that of its worst partition
  */
-record TopicHealth(
+public record TopicHealth(
         TopicMetadata topic,
         Condition condition,
         int leaderless,
@@ -24,7 +23,7 @@ record TopicHealth(
         int copying) {
 
     /** The topics of users first, and among them the worst first, then by name. */
-    static List<TopicHealth> matching(Overview overview, String filter, boolean troubledOnly) {
+    public static List<TopicHealth> matching(Overview overview, String filter, boolean troubledOnly) {
         Map<String, List<Overview.Row>> troubled =
                 overview.troubled().stream().collect(Collectors.groupingBy(Overview.Row::topic));
         return overview.topics().stream()
@@ -35,7 +34,7 @@ record TopicHealth(
     }
 
     /** @param rows at least its unhealthy partitions */
-    static TopicHealth of(Overview overview, TopicMetadata topic, List<Overview.Row> rows) {
+    public static TopicHealth of(Overview overview, TopicMetadata topic, List<Overview.Row> rows) {
         Condition worst = Condition.IN_SYNC;
         int leaderless = 0;
         int belowMinIsr = 0;
@@ -60,12 +59,12 @@ record TopicHealth(
                 copying);
     }
 
-    boolean isInternal() {
+    public boolean isInternal() {
         return Topic.isInternal(topic.name());
     }
 
     /** The fewest replicas of any partition, since one that is being reassigned has more. */
-    int replicationFactor() {
+    public int replicationFactor() {
         return topic.partitions()
                 .mapToInt(state -> state.replicas().size())
                 .min()

@@ -1,6 +1,5 @@
-package io.regent.view.cluster;
+package io.regent.admin.health;
 
-import io.regent.admin.health.Condition;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
@@ -31,7 +30,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param uncertainTopics the topics with a partition that {@link Row#isUncertain}
  * @param brokers what each broker that is live or has replicas leads and stores, by id
  */
-record Overview(
+public record Overview(
         MetadataSnapshot snapshot,
         HealthCriteria criteria,
         AddedReplicas added,
@@ -49,7 +48,7 @@ record Overview(
      * @param minIsr as its leader applies it. Empty if the topic's settings are not known
      * @param isUncertain whether the partition might be below its minimum, although its condition does not say so
      */
-    record Row(
+    public record Row(
             String topic,
             PartitionMetadata state,
             List<Integer> inSync,
@@ -61,7 +60,7 @@ record Overview(
      * @param preferred for how many partitions the broker is the preferred leader
      * @param offline how many of its replicas are offline: all if it is down, otherwise those in a failed log directory
      */
-    record Load(int leads, int preferred, int stores, int offline) {
+    public record Load(int leads, int preferred, int stores, int offline) {
         private static final Load NONE = new Load(0, 0, 0, 0);
 
         private static Load sum(Load one, Load other) {
@@ -74,7 +73,7 @@ record Overview(
     }
 
     /** Takes some milliseconds for 200,000 partitions. */
-    static Overview of(MetadataSnapshot snapshot, HealthCriteria criteria, AddedReplicas added) {
+    public static Overview of(MetadataSnapshot snapshot, HealthCriteria criteria, AddedReplicas added) {
         List<TopicMetadata> topics = new ArrayList<>(snapshot.topics());
         topics.sort(Comparator.comparing((TopicMetadata topic) -> Topic.isInternal(topic.name()))
                 .thenComparing(TopicMetadata::name));
@@ -128,12 +127,12 @@ record Overview(
     }
 
     /** False until the controller's first announcement. Nothing is known of brokers and partitions until then. */
-    boolean isKnown() {
+    public boolean isKnown() {
         return snapshot.controllerId().isPresent() || !snapshot.aliveBrokers().isEmpty();
     }
 
     /** The partitions of a topic, in the order of their numbers. */
-    Stream<Row> rows(TopicMetadata topic) {
+    public Stream<Row> rows(TopicMetadata topic) {
         return rows(snapshot, criteria, added, topic);
     }
 
@@ -169,7 +168,7 @@ record Overview(
     }
 
     /** A part of a list, and how long all of it is. */
-    record Page(int matching, List<Row> rows) {}
+    public record Page(int matching, List<Row> rows) {}
 
     /**
      * The partitions whose topic has this text in its name.
@@ -177,7 +176,7 @@ record Overview(
      * @param filter "" for all
      * @param troubledOnly leaves out healthy partitions
      */
-    Page page(String filter, boolean troubledOnly, int offset, int limit) {
+    public Page page(String filter, boolean troubledOnly, int offset, int limit) {
         List<Row> rows = new ArrayList<>();
         int matching = 0;
         for (Row row : troubled) {

@@ -1,4 +1,4 @@
-package io.regent.cli.topic;
+package io.regent.admin.topics;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.primitives.Longs;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  * @param partitions the number of partitions afterwards
  * @param settings only those that change
  */
-record TopicChange(TopicMetadata topic, int partitions, List<Setting> settings) {
+public record TopicChange(TopicMetadata topic, int partitions, List<Setting> settings) {
     private static final Set<String> RETENTION =
             Set.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG);
 
@@ -30,8 +30,8 @@ record TopicChange(TopicMetadata topic, int partitions, List<Setting> settings) 
      * @param from the value in force; empty if the brokers report none
      * @param to empty if the topic returns to the brokers' default
      */
-    record Setting(String key, Optional<String> from, Optional<String> to) {
-        AlterConfigOp operation() {
+    public record Setting(String key, Optional<String> from, Optional<String> to) {
+        public AlterConfigOp operation() {
             return new AlterConfigOp(
                     new ConfigEntry(key, to.orElse("")),
                     to.isPresent() ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE);
@@ -50,7 +50,7 @@ record TopicChange(TopicMetadata topic, int partitions, List<Setting> settings) 
     }
 
     /** @throws CommandFailure if the topic cannot have so many partitions, or a setting to remove is unknown */
-    static TopicChange of(
+    public static TopicChange of(
             TopicMetadata topic, Config current, Optional<Integer> partitions, Map<String, Optional<String>> wanted) {
         int count = topic.partitionMetadata().size();
         int newCount = partitions.orElse(count);
@@ -82,11 +82,11 @@ record TopicChange(TopicMetadata topic, int partitions, List<Setting> settings) 
         return value.map(String::strip).map(Longs::tryParse).map(number -> number < 0 ? Long.MAX_VALUE : number);
     }
 
-    boolean addsPartitions() {
+    public boolean addsPartitions() {
         return partitions > topic.partitionMetadata().size();
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return settings.isEmpty() && !addsPartitions();
     }
 
@@ -117,7 +117,7 @@ record TopicChange(TopicMetadata topic, int partitions, List<Setting> settings) 
         return warnings;
     }
 
-    List<String> lines(String verb) {
+    public List<String> lines(String verb) {
         List<String> lines = new ArrayList<>(List.of(verb + " topic " + topic.topic() + ":"));
         if (addsPartitions()) {
             lines.add("  partitions: " + topic.partitionMetadata().size() + " -> " + partitions);
@@ -128,7 +128,7 @@ record TopicChange(TopicMetadata topic, int partitions, List<Setting> settings) 
         return lines;
     }
 
-    Map<String, Object> document() {
+    public Map<String, Object> document() {
         return ImmutableMap.of(
                 "oldPartitions",
                 topic.partitionMetadata().size(),

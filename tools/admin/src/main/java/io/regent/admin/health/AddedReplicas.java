@@ -1,4 +1,4 @@
-package io.regent.view.cluster;
+package io.regent.admin.health;
 
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.PartitionMetadata;
@@ -14,10 +14,10 @@ import org.apache.kafka.common.TopicPartition;
  * is added. The controller's list is some seconds late, but also has the reassignments that began before this node
  * started.
  */
-record AddedReplicas(Map<TopicPartition, List<Integer>> brokers) {
-    static final AddedReplicas NONE = new AddedReplicas(Map.of());
+public record AddedReplicas(Map<TopicPartition, List<Integer>> brokers) {
+    public static final AddedReplicas NONE = new AddedReplicas(Map.of());
 
-    static AddedReplicas of(List<Reassignment> running) {
+    public static AddedReplicas of(List<Reassignment> running) {
         Map<TopicPartition, List<Integer>> brokers = new HashMap<>();
         running.forEach(each -> brokers.put(new TopicPartition(each.topic(), each.partition()), each.adding()));
         return new AddedReplicas(brokers);
@@ -26,7 +26,7 @@ record AddedReplicas(Map<TopicPartition, List<Integer>> brokers) {
     /**
      * A replica counts as added from the change that assigns it to an existing partition until it first joins the ISR.
      */
-    AddedReplicas after(List<Change> changes) {
+    public AddedReplicas after(List<Change> changes) {
         Map<TopicPartition, List<Integer>> next = new HashMap<>(brokers);
         for (Change change : changes) {
             TopicPartition partition = new TopicPartition(change.topic(), change.partition());

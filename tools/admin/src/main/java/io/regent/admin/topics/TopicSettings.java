@@ -1,11 +1,10 @@
-package io.regent.cli.topic;
+package io.regent.admin.topics;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Nearest;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.Cells;
-import io.regent.cli.common.UnitOptions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -14,17 +13,16 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.storage.internals.log.LogConfig;
-import picocli.CommandLine.TypeConversionException;
 
 /** The settings of topics, as users type and read them. Stateless. */
-final class TopicSettings {
+public final class TopicSettings {
     private TopicSettings() {}
 
-    static ConfigResource resource(String topic) {
+    public static ConfigResource resource(String topic) {
         return new ConfigResource(ConfigResource.Type.TOPIC, topic);
     }
 
-    static Config read(ClusterClient cluster, String topic) {
+    public static Config read(ClusterClient cluster, String topic) {
         return cluster.await(
                 cluster.admin()
                         .describeConfigs(List.of(resource(topic)))
@@ -34,28 +32,13 @@ final class TopicSettings {
     }
 
     /** The end of the message of a failure, if its cause is that one of these keys is misspelled. */
-    static String hint(CommandFailure failure, Collection<String> keys) {
+    public static String hint(CommandFailure failure, Collection<String> keys) {
         return keys.stream()
                 .filter(key -> failure.getMessage().contains(key)
                         && !LogConfig.configNames().contains(key))
                 .findFirst()
                 .map(key -> Nearest.hint(key, LogConfig.configNames()))
                 .orElse("");
-    }
-
-    /** Brokers take times and sizes only as plain numbers. */
-    static String withoutUnit(String key, String value) {
-        try {
-            if (value.matches("\\d.*\\p{Alpha}") && key.endsWith(".ms")) {
-                return Long.toString(UnitOptions.parseDuration(value).toMillis());
-            }
-            if (value.matches("\\d.*\\p{Alpha}") && key.endsWith(".bytes")) {
-                return Long.toString(UnitOptions.parseSize(value));
-            }
-            return value;
-        } catch (TypeConversionException e) {
-            throw new CommandFailure("--config " + key + ": " + e.getMessage(), e);
-        }
     }
 
     /**

@@ -38,7 +38,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
  * Reads consumer groups with their lag. The number of requests depends on the brokers and groups, not on the
  * partitions. Stateless.
  */
-public final class Groups {
+public final class GroupReader {
     /** The protocol types of groups that commit offsets. One that never had a member has none. */
     private static final Set<String> READERS = Set.of("", "consumer", "streams");
 
@@ -46,7 +46,7 @@ public final class Groups {
 
     private record Located(GroupOutline group, int coordinator) {}
 
-    private Groups() {}
+    private GroupReader() {}
 
     /**
      * @param names none for all groups
@@ -147,7 +147,7 @@ public final class Groups {
     }
 
     private static Set<String> names(ClusterClient cluster) {
-        return cluster.askAll(Groups::list, "list the groups").values().stream()
+        return cluster.askAll(GroupReader::list, "list the groups").values().stream()
                 .flatMap(List::stream)
                 .map(ListedGroup::groupId)
                 .collect(Collectors.toCollection(TreeSet::new));

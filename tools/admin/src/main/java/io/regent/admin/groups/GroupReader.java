@@ -1,19 +1,18 @@
 package io.regent.admin.groups;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
+import com.google.common.collect.Lists;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.reading.Coordinated;
 import io.regent.admin.reading.GroupOffsets;
 import io.regent.admin.reading.Known;
 import io.regent.broker.group.outline.CoordinatorClient;
-import io.regent.broker.group.outline.GroupOutline;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,9 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -44,7 +41,7 @@ public final class GroupReader {
 
     private static final Errors DENIED = Errors.GROUP_AUTHORIZATION_FAILED;
 
-    private record Located(GroupOutline group, int coordinator) {}
+    private record Located(GroupOffsets offsets, int coordinator) {}
 
     private GroupReader() {}
 
@@ -68,18 +65,7 @@ public final class GroupReader {
         if (ids.isEmpty()) {
             return List.of();
         }
-        Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = cluster.await(
-                cluster.admin()
-                        .listConsumerGroupOffsets(Maps.toMap(ids, id -> new ListConsumerGroupOffsetsSpec()))
-                        .all(),
-                "read the committed offsets");
-
-        List<GroupOffsets> offsets = ids.stream()
-                .map(id -> new GroupOffsets(
-                        groups.get(id).group(),
-                        Maps.transformValues(
-                                Maps.filterValues(commits.get(id), Objects::nonNull), OffsetAndMetadata::offset)))
-                .toList();
+        List<GroupOffsets> offsets = Lists.transform(ids, id -> groups.get(id).offsets());
         Set<String> consumed = offsets.stream()
                 .flatMap(GroupOffsets::partitions)
                 .map(TopicPartition::topic)
@@ -88,7 +74,7 @@ public final class GroupReader {
                 .filter(topic -> consumed.contains(topic.topic()))
                 .collect(Collectors.toMap(TopicMetadata::topic, topic -> topic));
         var pendingStarts = cluster.offsets(byName.values(), OffsetSpec.earliest());
-        // Read after the commits, so that no commit is beyond its end.
+        // Read after the commits, which a consumer could otherwise have moved beyond the ends.
         Map<TopicPartition, Long> ends =
                 cluster.offsets(byName.values(), OffsetSpec.latest()).get();
         Map<TopicPartition, Long> starts = pendingStarts.get();
@@ -174,13 +160,10 @@ public final class GroupReader {
         Map<String, Located> groups = new TreeMap<>();
         Set<String> denied = new TreeSet<>();
         cluster.askAll(broker -> describeOn(broker, names, exists), "describe the groups")
-                .forEach((broker, own) -> own.forEach(each -> {
-                    if (each.error() == DENIED) {
-                        denied.add(each.group().id());
-                    } else {
-                        groups.put(each.group().id(), new Located(each.group(), broker));
-                    }
-                }));
+                .forEach((broker, own) -> {
+                    denied.addAll(own.failed().keySet());
+                    own.groups().forEach(each -> groups.put(each.group().id(), new Located(each, broker)));
+                });
         // With DESCRIBE on the cluster, a user may list all groups.
         if (names.isEmpty() && !denied.isEmpty()) {
             warnings.accept("leaving out " + Units.count(denied.size(), "group") + " that this user may not describe");
@@ -188,20 +171,20 @@ public final class GroupReader {
         return groups;
     }
 
-    private static List<CoordinatorClient.Described> describeOn(
-            BrokerProbe broker, Set<String> names, Predicate<TopicPartition> exists) throws IOException {
-        List<ListedGroup> wanted = list(broker).stream()
-                .filter(group -> names.isEmpty() || names.contains(group.groupId()))
-                .toList();
-        List<CoordinatorClient.Described> groups = new CoordinatorClient(broker, exists).describe(wanted);
-        for (CoordinatorClient.Described each : groups) {
-            if (each.error() != Errors.NONE && each.error() != DENIED) {
-                throw each.error()
-                        .exception("group " + each.group().id() + ": "
-                                + each.error().message());
+    /** Fails on any error but a denial. */
+    private static Coordinated describeOn(BrokerProbe broker, Set<String> names, Predicate<TopicPartition> exists)
+            throws IOException {
+        Coordinated found = Coordinated.read(
+                broker,
+                group -> READERS.contains(group.protocolType()) && (names.isEmpty() || names.contains(group.groupId())),
+                exists);
+        found.listError().maybeThrow();
+        found.failed().forEach((id, error) -> {
+            if (error != DENIED) {
+                throw error.exception("group " + id + ": " + error.message());
             }
-        }
-        return groups;
+        });
+        return found;
     }
 
     private static List<String> select(ClusterClient cluster, List<String> names, Set<String> found) {

@@ -1,6 +1,5 @@
 package io.regent.admin.health;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.Units;
@@ -8,6 +7,7 @@ import io.regent.admin.connect.Background;
 import io.regent.admin.connect.BrokerDetails;
 import io.regent.admin.connect.Contact;
 import io.regent.admin.connect.Destination;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -164,14 +164,11 @@ public record ClusterHealth(
     }
 
     public Map<String, Object> brokers() {
-        return ImmutableMap.of(
-                "live",
-                live,
-                "down",
-                down,
-                "unreachable",
-                unreachable.keySet(),
-                "failedDirectories",
-                disks.stream().map(DiskFailure::document).toList());
+        return Document.of("live", live)
+                .with("down", down)
+                .with("unreachable", unreachable.keySet())
+                .with(
+                        "failedDirectories",
+                        disks.stream().map(DiskFailure::document).toList());
     }
 }

@@ -2,9 +2,9 @@ package io.regent.admin.health;
 
 import com.google.common.base.Joiner;
 import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ListMultimap;
 import io.regent.admin.common.Units;
+import io.regent.admin.output.Document;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -119,14 +119,9 @@ public record PartitionHealth(
     }
 
     public Map<String, Object> document() {
-        return ImmutableMap.of(
-                "total",
-                total,
-                "leaderless",
-                leaderless,
-                "underMinIsr",
-                underMinIsr,
-                "underReplicated",
-                underReplicated);
+        return Document.of("total", total)
+                .with("leaderless", leaderless)
+                .with("underMinIsr", underMinIsr)
+                .with("underReplicated", underReplicated);
     }
 }

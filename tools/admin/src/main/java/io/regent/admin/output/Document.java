@@ -11,8 +11,6 @@ import java.util.Set;
 
 /** A JSON object that is being built. Its fields keep their order. One thread. */
 public final class Document extends AbstractMap<String, Object> {
-    private static final JsonFactory JSON = new JsonFactory();
-
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
     public static Document of(String name, Object value) {
@@ -37,7 +35,7 @@ public final class Document extends AbstractMap<String, Object> {
 
     /** Writes compact JSON in UTF-8, and closes the stream. */
     public void writeTo(OutputStream out) throws IOException {
-        try (JsonGenerator json = JSON.createGenerator(out)) {
+        try (JsonGenerator json = new JsonFactory().createGenerator(out)) {
             JsonValues.write(json, this);
         }
     }

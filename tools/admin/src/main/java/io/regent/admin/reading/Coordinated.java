@@ -2,14 +2,14 @@ package io.regent.admin.reading;
 
 import com.google.common.collect.Lists;
 import io.regent.broker.group.outline.CoordinatorClient;
-import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.group.outline.CoordinatorClient.Connection;
 import java.io.IOException;
-import java.util.EnumSet;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
@@ -20,41 +20,47 @@ import org.apache.kafka.common.requests.OffsetFetchResponse;
 /**
  * The groups of one coordinator, with their members and committed offsets. Immutable.
  *
- * @param groups by id; empty for a group that is listed, but cannot be read
+ * @param listError why the list of groups may be incomplete
+ * @param failed the error of each group that is listed, but cannot be read
  */
-record Coordinated(Map<String, Optional<GroupOffsets>> groups, List<String> problems) {
+public record Coordinated(Errors listError, List<GroupOffsets> groups, Map<String, Errors> failed) {
     private record Offsets(Errors error, Map<TopicPartition, Long> committed) {}
 
-    static Coordinated read(BrokerCalls.Peer coordinator, MetadataSnapshot now) throws IOException {
-        CoordinatorClient client = new CoordinatorClient(coordinator, now::contains);
+    /** @param exists whether the cluster has a partition */
+    public static Coordinated read(
+            Connection coordinator, Predicate<ListedGroup> isWanted, Predicate<TopicPartition> exists)
+            throws IOException {
+        CoordinatorClient client = new CoordinatorClient(coordinator, exists);
         ListGroupsResponseData listed = CoordinatorClient.list(coordinator);
-        Set<Errors> errors = EnumSet.of(Errors.forCode(listed.errorCode()));
-        Map<String, Optional<GroupOffsets>> groups = new HashMap<>();
-        for (List<ListedGroup> batch : Lists.partition(listed.groups(), CoordinatorClient.BATCH)) {
+        List<ListedGroup> wanted = listed.groups().stream().filter(isWanted).toList();
+        List<GroupOffsets> groups = new ArrayList<>();
+        Map<String, Errors> failed = new HashMap<>();
+        for (List<ListedGroup> batch : Lists.partition(wanted, CoordinatorClient.BATCH)) {
             List<CoordinatorClient.Described> described = client.describe(batch);
-            Map<String, Offsets> offsets = offsets(
-                    coordinator, batch.stream().map(ListedGroup::groupId).toList());
+            Map<String, Offsets> offsets = offsets(coordinator, Lists.transform(batch, ListedGroup::groupId));
             for (CoordinatorClient.Described each : described) {
                 Offsets own = offsets.get(each.group().id());
                 Errors error = each.error() == Errors.NONE ? own.error() : each.error();
-                errors.add(error);
-                groups.put(
-                        each.group().id(),
-                        error == Errors.NONE
-                                ? Optional.of(new GroupOffsets(each.group(), own.committed()))
-                                : Optional.empty());
+                if (error == Errors.NONE) {
+                    groups.add(new GroupOffsets(each.group(), own.committed()));
+                } else {
+                    failed.put(each.group().id(), error);
+                }
             }
         }
-        errors.remove(Errors.NONE);
-        return new Coordinated(
-                groups,
-                errors.stream()
-                        .map(error -> "Broker " + coordinator.node().id() + " did not report some of its groups: "
-                                + Rights.explain(error))
-                        .toList());
+        return new Coordinated(Errors.forCode(listed.errorCode()), groups, failed);
     }
 
-    private static Map<String, Offsets> offsets(BrokerCalls.Peer coordinator, List<String> ids) throws IOException {
+    List<String> problems(int broker) {
+        return Stream.concat(Stream.of(listError), failed.values().stream())
+                .filter(error -> error != Errors.NONE)
+                .distinct()
+                .sorted()
+                .map(error -> "Broker " + broker + " did not report some of its groups: " + Rights.explain(error))
+                .toList();
+    }
+
+    private static Map<String, Offsets> offsets(Connection coordinator, List<String> ids) throws IOException {
         // Null stands for all partitions of a group.
         Map<String, List<TopicPartition>> wanted = new HashMap<>();
         ids.forEach(id -> wanted.put(id, null));

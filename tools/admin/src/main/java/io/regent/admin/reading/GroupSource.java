@@ -17,6 +17,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -68,20 +69,25 @@ final class GroupSource implements Reading.Source<Groups> {
         MetadataSnapshot now = layout.snapshot();
         Set<String> problems = new LinkedHashSet<>(layout.problems());
         SortedMap<Integer, Coordinated> answers = brokers.ask(
-                new Question<>("groups", 0, broker -> Coordinated.read(broker, now)),
+                new Question<>("groups", 0, broker -> Coordinated.read(broker, group -> true, now::contains)),
                 now,
                 coordinators(now, problems),
                 problems);
-        answers.values().forEach(answer -> problems.addAll(answer.problems()));
+        answers.forEach((broker, answer) -> problems.addAll(answer.problems(broker)));
         // The ends are read after the committed offsets, which a consumer could otherwise have moved beyond them.
         Table<String, Integer, Long> ends = ends(now, answers.values(), problems);
         Map<String, Group> groups = new HashMap<>();
-        answers.forEach((broker, answer) -> answer.groups().forEach((id, state) -> {
-            // While a group moves, two brokers may list it.
-            if (!groups.containsKey(id) || coordinator(now, id).equals(OptionalInt.of(broker))) {
-                groups.put(id, new Group(id, broker, state.map(found -> details(now, found, ends))));
+        // While a group moves, two brokers may list it.
+        Consumer<Group> add = group -> groups.merge(
+                group.id(),
+                group,
+                (first, next) -> coordinator(now, next.id()).equals(OptionalInt.of(next.coordinator())) ? next : first);
+        answers.forEach((broker, answer) -> {
+            answer.failed().keySet().forEach(id -> add.accept(new Group(id, broker, Optional.empty())));
+            for (GroupOffsets each : answer.groups()) {
+                add.accept(new Group(each.group().id(), broker, Optional.of(details(now, each, ends))));
             }
-        }));
+        });
         Optional<Group> readable = groups.values().stream()
                 .filter(group -> group.details().isPresent())
                 .findFirst();
@@ -111,8 +117,7 @@ final class GroupSource implements Reading.Source<Groups> {
             MetadataSnapshot now, Collection<Coordinated> answers, Set<String> problems) throws InterruptedException {
         Table<String, Integer, TopicPartition> partitions = HashBasedTable.create();
         answers.stream()
-                .flatMap(answer -> answer.groups().values().stream())
-                .flatMap(Optional::stream)
+                .flatMap(answer -> answer.groups().stream())
                 .flatMap(GroupOffsets::partitions)
                 .filter(now::contains)
                 .forEach(partition -> partitions.put(partition.topic(), partition.partition(), partition));

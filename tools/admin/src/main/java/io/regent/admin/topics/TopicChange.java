@@ -5,6 +5,7 @@ import com.google.common.primitives.Longs;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Cells;
+import io.regent.admin.output.Document;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -129,17 +130,15 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
     }
 
     public Map<String, Object> document() {
-        return ImmutableMap.of(
-                "oldPartitions",
-                topic.partitionMetadata().size(),
-                "newPartitions",
-                partitions,
-                "settings",
-                settings.stream()
-                        .collect(ImmutableMap.toImmutableMap(
-                                Setting::key,
-                                setting -> ImmutableMap.of("oldValue", setting.from(), "newValue", setting.to()))),
-                "warnings",
-                warnings());
+        return Document.of("oldPartitions", topic.partitionMetadata().size())
+                .with("newPartitions", partitions)
+                .with(
+                        "settings",
+                        settings.stream()
+                                .collect(ImmutableMap.toImmutableMap(
+                                        Setting::key,
+                                        setting ->
+                                                ImmutableMap.of("oldValue", setting.from(), "newValue", setting.to()))))
+                .with("warnings", warnings());
     }
 }

@@ -3,6 +3,7 @@ package io.regent.admin.topics;
 import com.google.common.collect.ImmutableMap;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Cells;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.TextTable;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -66,26 +67,19 @@ public record TopicReport(
                 .forEach(entry -> described.put(
                         entry.name(),
                         ImmutableMap.of("value", Optional.ofNullable(entry.value()), "source", source(entry))));
-        return ImmutableMap.of(
-                "name", topic.topic(),
-                "internal", topic.isInternal(),
-                "replicationFactor", replicationFactor(topic),
-                "settings", settings.map(known -> described),
-                "partitions",
+        return Document.of("name", topic.topic())
+                .with("internal", topic.isInternal())
+                .with("replicationFactor", replicationFactor(topic))
+                .with("settings", settings.map(known -> described))
+                .with(
+                        "partitions",
                         partitions()
-                                .map(partition -> ImmutableMap.of(
-                                        "partition",
-                                        partition.partition(),
-                                        "leader",
-                                        partition.leaderId,
-                                        "replicas",
-                                        partition.replicaIds,
-                                        "isr",
-                                        partition.inSyncReplicaIds,
-                                        "startOffset",
-                                        offset(starts, partition),
-                                        "endOffset",
-                                        offset(ends, partition)))
+                                .map(partition -> Document.of("partition", partition.partition())
+                                        .with("leader", partition.leaderId)
+                                        .with("replicas", partition.replicaIds)
+                                        .with("isr", partition.inSyncReplicaIds)
+                                        .with("startOffset", offset(starts, partition))
+                                        .with("endOffset", offset(ends, partition)))
                                 .toList());
     }
 

@@ -1,5 +1,5 @@
 /**
- * This package selects partitions, and reads their ranges of offsets.
+ * This package describes topics and changes to them, selects partitions, and reads their ranges of offsets.
  *
  * <p>Begin with {@code Selection}.
  */

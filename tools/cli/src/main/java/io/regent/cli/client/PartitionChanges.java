@@ -29,10 +29,10 @@ public final class PartitionChanges {
     private final Map<TopicPartition, String> errors = new TreeMap<>(Selection.BY_NAME);
 
     /**
-     * @param facts the fields of the JSON object, which are also the columns of the table. All partitions have the same
-     *     ones
+     * @param facts the fields of the JSON object, in the order of the columns of the table. All partitions have the
+     *     same ones
      */
-    public void add(TopicPartition partition, boolean isNeeded, ImmutableMap<String, ?> facts) {
+    public void add(TopicPartition partition, boolean isNeeded, Map<String, ?> facts) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("topic", partition.topic());
         row.put("partition", partition.partition());

@@ -1,6 +1,5 @@
 package io.regent.cli.group;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
@@ -8,6 +7,7 @@ import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.groups.GroupReader;
 import io.regent.admin.groups.GroupReport;
 import io.regent.admin.output.Cells;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.admin.topics.Selection;
 import io.regent.cli.client.ClientOptions;
@@ -103,8 +103,7 @@ final class GroupDeleteCommand implements Callable<Integer> {
         }
         boolean affectsMembers = topics.isEmpty()
                 || group.partitions().stream()
-                        .anyMatch(
-                                progress -> progress.member().isPresent() && offsets.containsKey(progress.partition()));
+                        .anyMatch(position -> position.member().isPresent() && offsets.containsKey(position.id()));
         if (affectsMembers && group.whyInUse().isPresent()) {
             throw new CommandFailure(group.whyInUse().get());
         }
@@ -124,13 +123,9 @@ final class GroupDeleteCommand implements Callable<Integer> {
                 Map.of(
                         "partitions",
                         offsets.keySet().stream()
-                                .map(partition -> ImmutableMap.of(
-                                        "topic",
-                                        partition.topic(),
-                                        "partition",
-                                        partition.partition(),
-                                        "committedOffset",
-                                        offsets.get(partition)))
+                                .map(partition -> Document.of("topic", partition.topic())
+                                        .with("partition", partition.partition())
+                                        .with("committedOffset", offsets.get(partition)))
                                 .toList()));
     }
 

@@ -1,6 +1,5 @@
 package io.regent.cli.group;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.math.LongMath;
@@ -8,6 +7,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.groups.GroupReader;
 import io.regent.admin.groups.GroupReport;
+import io.regent.admin.output.Document;
 import io.regent.admin.topics.LogRanges;
 import io.regent.admin.topics.Selection;
 import io.regent.cli.client.ClientOptions;
@@ -127,8 +127,9 @@ final class GroupResetCommand implements Callable<Integer> {
             changes.add(
                     partition,
                     !target.equals(old),
-                    ImmutableMap.of(
-                            "oldOffset", old, "newOffset", target, "newLag", target.map(offset -> end - offset)));
+                    Document.of("oldOffset", old)
+                            .with("newOffset", target)
+                            .with("newLag", target.map(offset -> end - offset)));
         });
         if (execute.isGiven() && !changes.planned().isEmpty()) {
             var result = cluster.admin()

@@ -8,6 +8,7 @@ import io.regent.admin.connect.Destination;
 import io.regent.admin.connect.ZooKeeperProbe;
 import io.regent.admin.health.ClusterHealth;
 import io.regent.admin.health.HealthReports;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
@@ -125,11 +126,12 @@ public final class HealthCommand implements Callable<Integer> {
                 cluster.map(ClusterHealth::summary),
                 problems,
                 warnings,
-                ImmutableMap.of(
-                        "controller", cluster.flatMap(ClusterHealth::controller),
-                        "brokers", cluster.map(ClusterHealth::brokers),
-                        "partitions", cluster.map(known -> known.partitions().document()),
-                        "zooKeeperReachable", zooKeeper));
+                Document.of("controller", cluster.flatMap(ClusterHealth::controller))
+                        .with("brokers", cluster.map(ClusterHealth::brokers))
+                        .with(
+                                "partitions",
+                                cluster.map(known -> known.partitions().document()))
+                        .with("zooKeeperReachable", zooKeeper));
     }
 
     private static List<String> missingServers(LocalCluster local) {

@@ -1,7 +1,7 @@
 package io.regent.cli.topic;
 
-import com.google.common.collect.ImmutableMap;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.TextTable;
 import io.regent.admin.topics.TopicReport;
 import io.regent.cli.client.ClientOptions;
@@ -40,15 +40,10 @@ final class TopicListCommand implements Runnable {
                             topic.topic(),
                             Integer.toString(partitions),
                             Integer.toString(TopicReport.replicationFactor(topic)));
-                    documents.add(ImmutableMap.of(
-                            "name",
-                            topic.topic(),
-                            "internal",
-                            topic.isInternal(),
-                            "partitions",
-                            partitions,
-                            "replicationFactor",
-                            TopicReport.replicationFactor(topic)));
+                    documents.add(Document.of("name", topic.topic())
+                            .with("internal", topic.isInternal())
+                            .with("partitions", partitions)
+                            .with("replicationFactor", TopicReport.replicationFactor(topic)));
                 }
             }
             options.output().result(table.lines(), Map.of("topics", documents));

@@ -1,9 +1,9 @@
 package io.regent.cli.topic;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.output.Document;
 import io.regent.admin.topics.LogRanges;
 import io.regent.admin.topics.Selection;
 import io.regent.admin.topics.TopicSettings;
@@ -76,15 +76,10 @@ final class TopicTrimCommand implements Callable<Integer> {
                 changes.add(
                         partition,
                         target > start,
-                        ImmutableMap.of(
-                                "oldStart",
-                                start,
-                                "newStart",
-                                target,
-                                "deleted",
-                                target - start,
-                                "kept",
-                                logs.ends().get(partition) - target));
+                        Document.of("oldStart", start)
+                                .with("newStart", target)
+                                .with("deleted", target - start)
+                                .with("kept", logs.ends().get(partition) - target));
             });
             if (execute.isGiven() && !changes.planned().isEmpty()) {
                 var results = cluster.admin()

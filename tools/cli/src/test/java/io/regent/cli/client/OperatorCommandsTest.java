@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.io.Resources;
 import io.regent.admin.connect.Background;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
@@ -18,8 +20,10 @@ import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.StreamsGroupHeartbeatRequestData;
 import io.regent.kafka4.common.protocol.ApiMessage;
 import io.regent.kafka4.common.protocol.MessageUtil;
+import io.regent.testing.TestPorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,9 +39,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -60,6 +66,8 @@ class OperatorCommandsTest {
     /** The default of {@code offsets.topic.num.partitions}. */
     private static final int OFFSETS_PARTITIONS = 50;
 
+    private static final String PAGE = "127.0.0.1:" + TestPorts.next();
+
     @TempDir
     private static Path directory;
 
@@ -68,7 +76,7 @@ class OperatorCommandsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new CommandCluster(directory, 3);
+        cluster = new CommandCluster(directory, 3, "", Map.of(1, Map.of("regent.admin.listener", PAGE)));
         regent = Clients.of(cluster);
         create(Topic.GROUP_METADATA_TOPIC_NAME, Map.of(), Collections.nCopies(OFFSETS_PARTITIONS, List.of(1)));
     }
@@ -407,5 +415,27 @@ class OperatorCommandsTest {
         assertThat(values("type", "group describe " + type)).containsExactly(type);
         out("group delete --execute " + type);
         assertThat(out("group list")).doesNotContain(type);
+    }
+
+    @Test
+    void commandPageAndMetricsAgreeOnACommitBeyondTheLogEnd() throws Exception {
+        createHourly("truncated");
+        var beyond = Map.of(new TopicPartition("truncated", 0), new OffsetAndMetadata(100));
+        cluster.admin().alterConsumerGroupOffsets("ahead", beyond).all().get();
+
+        // The sum comes first, in which a negative lag counts as 0. Only the command shows the unread partition.
+        assertThat(values("lag", "group describe ahead")).containsExactly("0", "-95", "null");
+        await().atMost(CommandCluster.TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> {
+                    JsonNode group = new ObjectMapper().readTree(page("/cluster/group?id=ahead"));
+                    assertThat(group.findValuesAsText("lag")).containsExactly("0", "-95");
+                    assertThat(page("/metrics"))
+                            .containsPattern("kafka_consumergroup_lag\\{consumergroup=\"ahead\".* -95");
+                });
+    }
+
+    private static String page(String path) throws IOException {
+        return Resources.toString(URI.create("http://" + PAGE + path).toURL(), UTF_8);
     }
 }

@@ -36,6 +36,7 @@ public final class CommandCluster implements AutoCloseable {
 
     private final Path directory;
     private final String chroot;
+    private final Map<Integer, Map<String, String>> moreSettings;
     private final InProcessServer server;
     private final Map<Integer, Integer> ports = new TreeMap<>();
     private final Map<Integer, BrokerServer> brokers = new TreeMap<>();
@@ -64,8 +65,15 @@ public final class CommandCluster implements AutoCloseable {
     }
 
     public CommandCluster(Path directory, int count, String chroot) throws Exception {
-        this.chroot = chroot;
+        this(directory, count, chroot, Map.of());
+    }
+
+    /** @param moreSettings by broker id */
+    public CommandCluster(Path directory, int count, String chroot, Map<Integer, Map<String, String>> moreSettings)
+            throws Exception {
         this.directory = directory;
+        this.chroot = chroot;
+        this.moreSettings = moreSettings;
         server = InProcessServer.start(
                 TestPorts.next(), Files.createDirectories(directory.resolve("zookeeper")), TICK_MS, Map.of());
         IntStream.rangeClosed(1, count).forEach(this::start);
@@ -103,25 +111,25 @@ public final class CommandCluster implements AutoCloseable {
     }
 
     private void start(int id, String logDirs) {
-        brokers.put(
-                id,
-                BrokerServer.start(BrokerConfig.fromMap(Map.of(
-                        "broker.id",
-                        Integer.toString(id),
-                        "zookeeper.connect",
-                        connect(),
-                        "zookeeper.session.timeout.ms",
-                        Long.toString(TIMEOUT.toMillis()),
-                        "listeners",
-                        "PLAINTEXT://127.0.0.1:" + ports.computeIfAbsent(id, unused -> TestPorts.next()),
-                        "log.dirs",
-                        logDirs,
-                        "log.cleaner.enable",
-                        "false",
-                        "min.insync.replicas",
-                        "2",
-                        "auto.leader.rebalance.enable",
-                        "false"))));
+        Map<String, String> settings = new TreeMap<>(Map.of(
+                "broker.id",
+                Integer.toString(id),
+                "zookeeper.connect",
+                connect(),
+                "zookeeper.session.timeout.ms",
+                Long.toString(TIMEOUT.toMillis()),
+                "listeners",
+                "PLAINTEXT://127.0.0.1:" + ports.computeIfAbsent(id, unused -> TestPorts.next()),
+                "log.dirs",
+                logDirs,
+                "log.cleaner.enable",
+                "false",
+                "min.insync.replicas",
+                "2",
+                "auto.leader.rebalance.enable",
+                "false"));
+        settings.putAll(moreSettings.getOrDefault(id, Map.of()));
+        brokers.put(id, BrokerServer.start(BrokerConfig.fromMap(settings)));
     }
 
     public void stop(int id) {

@@ -60,7 +60,23 @@ public final class HealthCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ClientOptions.Target target = options.target();
+        if (options.zooKeeper().isEmpty()) {
+            return check(options.target());
+        }
+        // A wrong file is the user's mistake, whereas a failed lookup is the cluster's problem.
+        var unused = options.settings();
+        CompletableFuture<ClientOptions.Target> lookup =
+                Background.start(options::target).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return Background.failureOf(lookup)
+                .map(reason -> report(
+                        Optional.empty(),
+                        List.of("cannot find the brokers in ZooKeeper: " + reason),
+                        List.of(),
+                        Map.of()))
+                .orElseGet(() -> check(lookup.join()));
+    }
+
+    private int check(ClientOptions.Target target) {
         return brokerOnly ? checkBroker(target) : checkCluster(target);
     }
 

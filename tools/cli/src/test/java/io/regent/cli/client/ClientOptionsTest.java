@@ -64,7 +64,7 @@ class ClientOptionsTest {
                 "group list",
                 "user list",
                 "feature list",
-                "health",
+                "health --timeout 60s",
                 "replicas elect",
                 "replicas status",
                 "replicas plan",
@@ -81,6 +81,14 @@ class ClientOptionsTest {
     @ValueSource(strings = {"topic list", "user list", "replicas status"})
     void bothWaysAtOnceAreRefused(String command) {
         assertThat(cluster.run(command + byBroker).err()).contains("give only one of");
+    }
+
+    @Test
+    void aClusterWhoseBrokersCannotBeFoundIsUnhealthy() throws Exception {
+        CommandCluster.Result result =
+                CommandCluster.runAsTyped("health --json --zookeeper " + cluster.connect() + "/other");
+
+        assertThat(result.exitsWith(1).json().at("/problems/0").asText()).contains("cannot find the brokers");
     }
 
     @Test

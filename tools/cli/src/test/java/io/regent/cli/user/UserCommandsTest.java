@@ -183,6 +183,12 @@ class UserCommandsTest {
         assertThat(rightsOfAnyone(cluster + "/config/users/alice")).isEqualTo(isProtected ? 0 : ZooDefs.Perms.ALL);
     }
 
+    @Test
+    void oneFileHasBothLoginsWhicheverWayTheClusterIsNamed() throws IOException {
+        run("--zookeeper", "topic list").exitsWith(0);
+        run("--bootstrap-server", "maintenance status").exitsWith(0);
+    }
+
     private CuratorFramework owner() throws Exception {
         return Curators.connect(
                 zooKeeper.connectString(),

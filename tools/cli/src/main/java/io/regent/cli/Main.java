@@ -134,6 +134,7 @@ public final class Main {
             Mistakes.unknownWord(command)
                     .ifPresent(mistake ->
                             command.getErr().println(command.getCommandSpec().qualifiedName() + ": " + mistake));
+            Mistakes.refuseDryRunWithExecute(command);
         }
         return new RunLast().execute(parsed);
     }

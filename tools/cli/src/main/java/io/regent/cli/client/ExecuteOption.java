@@ -3,8 +3,8 @@ package io.regent.cli.client;
 import picocli.CommandLine.Option;
 
 /**
- * {@code --execute} of the commands that otherwise only show what they would do. Filled by the command line; one
- * thread.
+ * {@code --execute} and {@code --dry-run} of the commands that otherwise only show what they would do. Filled by the
+ * command line; one thread.
  */
 public final class ExecuteOption {
     /** The last line of a preview. */
@@ -16,7 +16,10 @@ public final class ExecuteOption {
     @Option(names = "--execute", description = "Make the changes. Without it, the command only shows them.")
     private boolean isGiven;
 
+    @Option(names = "--dry-run", description = "Only show the changes (default).")
+    private boolean isDryRun;
+
     public boolean isGiven() {
-        return isGiven;
+        return isGiven && !isDryRun;
     }
 }

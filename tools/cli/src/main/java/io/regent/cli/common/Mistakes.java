@@ -13,6 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.OverwrittenOptionException;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
 
 /** Puts what picocli refuses into a sentence, with the nearest right word. Stateless. */
@@ -56,6 +57,14 @@ public final class Mistakes {
         return command.subcommands().isEmpty()
                 ? command.qualifiedName() + " has no subcommands, so omit " + shown(word)
                 : new UnknownWord(command, word).sentence();
+    }
+
+    /** @throws ParameterException if the command was given both when it was last parsed */
+    public static void refuseDryRunWithExecute(CommandLine command) {
+        ParseResult parsed = command.getParseResult();
+        if (parsed.hasMatchedOption("--dry-run") && parsed.hasMatchedOption("--execute")) {
+            throw new ParameterException(command, "give either --dry-run or --execute; nothing was changed");
+        }
     }
 
     /** For a command that only groups others. */

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.network.ListenerName;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -41,6 +42,30 @@ public final class MetadataSnapshot {
         this.brokers = brokers;
         this.controllerId = controllerId;
         this.partitionCount = partitionCount;
+    }
+
+    /** The cluster as a broker describes it to a client on this listener. Clients are not told partition epochs. */
+    public static MetadataSnapshot of(MetadataResponseData response, String listener) {
+        SortedMap<Integer, BrokerMetadata> brokers = new TreeMap<>();
+        for (var each : response.brokers()) {
+            Node node = new Node(each.nodeId(), each.host(), each.port(), each.rack());
+            brokers.put(
+                    node.id(), new BrokerMetadata(node.id(), Optional.ofNullable(node.rack()), Map.of(listener, node)));
+        }
+        PMap<String, TopicMetadata> topics = HashTreePMap.empty();
+        PMap<Uuid, String> names = HashTreePMap.empty();
+        int count = 0;
+        for (var topic : response.topics()) {
+            if (!topic.partitions().isEmpty()) {
+                topics = topics.plus(topic.name(), TopicMetadata.of(topic));
+                names = names.plus(topic.topicId(), topic.name());
+                count += topic.partitions().size();
+            }
+        }
+        OptionalInt controller =
+                response.controllerId() < 0 ? OptionalInt.empty() : OptionalInt.of(response.controllerId());
+        return new MetadataSnapshot(
+                topics, names.minus(Uuid.ZERO_UUID), Collections.unmodifiableSortedMap(brokers), controller, count);
     }
 
     public Set<String> topicNames() {

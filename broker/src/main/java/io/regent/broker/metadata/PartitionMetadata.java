@@ -1,6 +1,7 @@
 package io.regent.broker.metadata;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One partition as the controller announced it last. Immutable; any thread may read it. This broker's own replica may
@@ -21,5 +22,9 @@ public record PartitionMetadata(
     /** Whether the partition has a leader at all; it may be a broker that is not alive. */
     public boolean hasLeader() {
         return leader >= 0;
+    }
+
+    public Optional<Integer> leaderId() {
+        return hasLeader() ? Optional.of(leader) : Optional.empty();
     }
 }

@@ -1,16 +1,24 @@
 package io.regent.broker.metadata;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 
 /**
  * One topic as the controller announced it. Immutable; any thread may read it. Partitions may be missing while their
  * announcement has not come yet.
  */
 public final class TopicMetadata {
+    /** The order in which people see topics: by name, and the internal ones last. */
+    public static final Comparator<TopicMetadata> LISTED =
+            Comparator.comparing(TopicMetadata::isInternal).thenComparing(TopicMetadata::name);
+
     private final String name;
     private final Uuid id;
     private final PartitionMetadata[] byNumber;
@@ -23,6 +31,25 @@ public final class TopicMetadata {
         this.count = (int) Arrays.stream(byNumber).filter(Objects::nonNull).count();
     }
 
+    static TopicMetadata of(MetadataResponseTopic topic) {
+        int highest = topic.partitions().stream()
+                .mapToInt(each -> each.partitionIndex())
+                .max()
+                .orElse(-1);
+        PartitionMetadata[] byNumber = new PartitionMetadata[highest + 1];
+        for (var each : topic.partitions()) {
+            byNumber[each.partitionIndex()] = new PartitionMetadata(
+                    each.partitionIndex(),
+                    each.leaderId(),
+                    each.leaderEpoch(),
+                    0,
+                    each.replicaNodes(),
+                    each.isrNodes(),
+                    each.offlineReplicas());
+        }
+        return new TopicMetadata(topic.name(), topic.topicId(), byNumber);
+    }
+
     public String name() {
         return name;
     }
@@ -30,6 +57,19 @@ public final class TopicMetadata {
     /** The topic's id, {@link Uuid#ZERO_UUID} if the controller gave none. */
     public Uuid id() {
         return id;
+    }
+
+    public boolean isInternal() {
+        return Topic.isInternal(name);
+    }
+
+    /** The fewest replicas of any partition, since one that is being reassigned has more. */
+    public int replicationFactor() {
+        return partitions().mapToInt(state -> state.replicas().size()).min().orElse(0);
+    }
+
+    public Stream<TopicPartition> partitionIds() {
+        return partitions().map(state -> new TopicPartition(name, state.partition()));
     }
 
     public int partitionCount() {

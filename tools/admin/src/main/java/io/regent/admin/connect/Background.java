@@ -2,6 +2,7 @@ package io.regent.admin.connect;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.common.ExceptionText;
+import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
@@ -10,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.errors.AuthenticationException;
 
 /** Runs calls that may block on daemon threads, so that a command can stop waiting for them. Stateless. */
 public final class Background {
@@ -42,6 +44,12 @@ public final class Background {
             case UnresolvedAddressException unknown -> "unknown host";
             default -> ExceptionText.withCauses(failure).replaceFirst("\\.$", "");
         };
+    }
+
+    /** Whether a call has failed for lack of a response, and not because the broker has refused it. */
+    public static boolean isUnreachable(Throwable failure) {
+        return failure instanceof TimeoutException
+                || (failure instanceof IOException && !(failure.getCause() instanceof AuthenticationException));
     }
 
     /** Waits for a call that has a timeout, and returns why it has failed; empty if it has not. */

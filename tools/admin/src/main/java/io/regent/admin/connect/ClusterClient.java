@@ -7,10 +7,11 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Nearest;
 import io.regent.admin.common.Units;
+import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.metadata.TopicMetadata;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,23 +22,18 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
+import org.apache.kafka.common.requests.MetadataResponse;
 
 /** A cluster that responds: its metadata, Kafka's clients for it, and their failures as sentences. One thread. */
 public final class ClusterClient implements AutoCloseable {
@@ -158,10 +154,15 @@ public final class ClusterClient implements AutoCloseable {
                 + "; see: " + destination.suggest("health");
     }
 
+    /** A response in the form in which a node holds its own metadata. A client does not know its listener's name. */
+    public static MetadataSnapshot snapshot(MetadataResponse response) {
+        return MetadataSnapshot.of(response.data(), "");
+    }
+
     /** All topics by name, the internal ones last. */
     public List<TopicMetadata> topics() {
-        return contact.metadata().topicMetadata().stream()
-                .sorted(Comparator.comparing(TopicMetadata::isInternal).thenComparing(TopicMetadata::topic))
+        return snapshot(contact.metadata()).topics().stream()
+                .sorted(TopicMetadata.LISTED)
                 .toList();
     }
 
@@ -174,7 +175,7 @@ public final class ClusterClient implements AutoCloseable {
                 .orElseThrow(() -> new CommandFailure(unknown(
                         "topic",
                         name,
-                        topics().stream().map(TopicMetadata::topic).toList(),
+                        topics().stream().map(TopicMetadata::name).toList(),
                         Topic.isValid(name)
                                 ? "create it with: " + destination.suggest("topic create " + name)
                                 : "see: " + destination.suggest("topic list"))));
@@ -185,12 +186,12 @@ public final class ClusterClient implements AutoCloseable {
         if (!Topic.isValid(name)) {
             return Optional.empty();
         }
-        TopicMetadata topic =
-                contact.metadata(List.of(name)).topicMetadata().iterator().next();
-        return switch (topic.error()) {
-            case NONE -> Optional.of(topic);
+        MetadataResponse response = contact.metadata(List.of(name));
+        Errors error = response.errors().getOrDefault(name, Errors.NONE);
+        return switch (error) {
+            case NONE -> snapshot(response).topic(name);
             case UNKNOWN_TOPIC_OR_PARTITION -> Optional.empty();
-            default -> throw failure("describe topic " + name, topic.error().exception());
+            default -> throw failure("describe topic " + name, error.exception());
         };
     }
 
@@ -204,36 +205,11 @@ public final class ClusterClient implements AutoCloseable {
 
     /** @throws CommandFailure unless the topic has this partition */
     public static void requirePartition(TopicMetadata topic, int partition) {
-        int count = topic.partitionMetadata().size();
+        int count = topic.partitionCount();
         if (partition < 0 || partition >= count) {
-            throw new CommandFailure("topic " + topic.topic() + " has no partition " + partition + "; it has "
+            throw new CommandFailure("topic " + topic.name() + " has no partition " + partition + "; it has "
                     + (count == 1 ? "only partition 0" : "partitions 0 to " + (count - 1)));
         }
-    }
-
-    /**
-     * Starts a request for offsets. The result lacks the partitions that have no leader, or whose leader does not
-     * respond.
-     */
-    public Supplier<Map<TopicPartition, Long>> offsets(Collection<TopicMetadata> topics, OffsetSpec which) {
-        Map<TopicPartition, OffsetSpec> led = topics.stream()
-                .flatMap(topic -> topic.partitionMetadata().stream())
-                .filter(partition -> partition.leaderId.isPresent())
-                .collect(Collectors.toMap(partition -> partition.topicPartition, partition -> which));
-        ListOffsetsResult result = admin().listOffsets(led, new ListOffsetsOptions().timeoutMs((int)
-                        optionalWait().toMillis()));
-        return () -> {
-            Map<TopicPartition, Long> offsets = new HashMap<>();
-            for (TopicPartition partition : led.keySet()) {
-                result.partitionResult(partition)
-                        .toCompletionStage()
-                        .handle((found, failure) -> Optional.ofNullable(found))
-                        .toCompletableFuture()
-                        .join()
-                        .ifPresent(found -> offsets.put(partition, found.offset()));
-            }
-            return offsets;
-        };
     }
 
     /**
@@ -242,14 +218,13 @@ public final class ClusterClient implements AutoCloseable {
      *
      * @return false if the timeout has passed
      */
-    public boolean awaitEverywhere(List<String> topics, Predicate<TopicMetadata> condition) {
+    public boolean awaitEverywhere(List<String> topics, Predicate<MetadataSnapshot> condition) {
         List<CompletableFuture<Boolean>> brokers = contact.brokers().stream()
                 .map(broker -> Background.start(() -> {
                             try (Contact other =
                                     Contact.open(Contact.addressOf(broker), destination.settings(), optionalWait())) {
                                 Stopwatch waited = Stopwatch.createStarted();
-                                while (!other.metadata(topics).topicMetadata().stream()
-                                        .allMatch(condition)) {
+                                while (!condition.test(snapshot(other.metadata(topics)))) {
                                     if (waited.elapsed().compareTo(timeout) > 0) {
                                         return false;
                                     }
@@ -261,6 +236,16 @@ public final class ClusterClient implements AutoCloseable {
                         .exceptionally(unreachable -> true))
                 .toList();
         return brokers.stream().allMatch(CompletableFuture::join);
+    }
+
+    /** Waits likewise until the topic has at least so many partitions, and leaders from partition {@code first} on. */
+    public boolean awaitLeaders(String name, int first, int count) {
+        return awaitEverywhere(
+                List.of(name),
+                now -> now.topic(name).stream()
+                        .anyMatch(topic -> topic.partitionCount() >= count
+                                && topic.partitions()
+                                        .allMatch(state -> state.partition() < first || state.hasLeader())));
     }
 
     /** Requests to one broker. */
@@ -278,20 +263,16 @@ public final class ClusterClient implements AutoCloseable {
     public <T> Map<Integer, T> askAll(BrokerCall<T> call, String action) {
         Stopwatch waited = Stopwatch.createStarted();
         while (true) {
-            long leftMs = timeout.minus(waited.elapsed()).toMillis();
+            Duration left = timeout.minus(waited.elapsed());
             Map<Integer, CompletableFuture<T>> calls = new TreeMap<>();
             for (Node broker : contact.metadata(List.of()).brokers()) {
-                calls.put(
-                        broker.id(),
-                        Background.start(() -> ask(broker, call)).orTimeout(leftMs, TimeUnit.MILLISECONDS));
+                calls.put(broker.id(), ask(broker, call, left));
             }
             try {
                 return Maps.toMap(calls.keySet(), id -> calls.get(id).join());
             } catch (CompletionException e) {
                 Throwable cause = e.getCause();
-                boolean isUnreachable =
-                        (cause instanceof IOException && !(cause.getCause() instanceof AuthenticationException))
-                                || cause instanceof java.util.concurrent.TimeoutException;
+                boolean isUnreachable = Background.isUnreachable(cause);
                 if (!(isUnreachable || cause instanceof RetriableException)
                         || waited.elapsed().plus(RETRY_PAUSE).compareTo(timeout) > 0) {
                     throw failure(action, isUnreachable ? new TimeoutException(cause) : cause);
@@ -301,14 +282,22 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    private <T> T ask(Node broker, BrokerCall<T> call) throws IOException {
-        try (BrokerProbe probe =
-                BrokerProbe.connect(broker.host(), broker.port(), destination.settings(), (int) timeout.toMillis())) {
-            return call.on(probe);
-        }
+    /** Starts a call on a connection of its own. It fails if it takes longer than {@code wait}. */
+    public <T> CompletableFuture<T> ask(Node broker, BrokerCall<T> call, Duration wait) {
+        return Background.start(() -> {
+                    try (BrokerProbe probe = BrokerProbe.connect(
+                            broker.host(), broker.port(), destination.settings(), (int) timeout.toMillis())) {
+                        return call.on(probe);
+                    }
+                })
+                .orTimeout(wait.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private Duration optionalWait() {
+    public Duration timeout() {
+        return timeout;
+    }
+
+    public Duration optionalWait() {
         return Comparators.min(timeout, OPTIONAL_RESPONSE);
     }
 

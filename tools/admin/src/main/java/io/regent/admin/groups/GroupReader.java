@@ -8,8 +8,10 @@ import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.reading.Coordinated;
 import io.regent.admin.reading.GroupOffsets;
-import io.regent.admin.reading.Known;
+import io.regent.admin.topics.OffsetReader;
 import io.regent.broker.group.outline.CoordinatorClient;
+import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.metadata.TopicMetadata;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +21,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -29,7 +29,6 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
 /**
  * Reads consumer groups with their lag. The number of requests depends on the brokers and groups, not on the
@@ -52,51 +51,25 @@ public final class GroupReader {
      *     describe it
      */
     public static List<GroupReport> read(ClusterClient cluster, List<String> names, Consumer<String> warnings) {
-        List<TopicMetadata> topics = cluster.topics();
-        if (topics.stream()
-                .filter(topic -> topic.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME))
-                .flatMap(topic -> topic.partitionMetadata().stream())
-                .anyMatch(partition -> partition.leaderId.isEmpty())) {
+        MetadataSnapshot now = ClusterClient.snapshot(cluster.contact().metadata());
+        if (now.topic(Topic.GROUP_METADATA_TOPIC_NAME).stream()
+                .flatMap(TopicMetadata::partitions)
+                .anyMatch(partition -> !partition.hasLeader())) {
             warnings.accept("some groups may be missing, since partitions of " + Topic.GROUP_METADATA_TOPIC_NAME
                     + " have no leader");
         }
-        Map<String, Located> groups = describe(cluster, Set.copyOf(names), topics, warnings);
-        List<String> ids = select(cluster, names, groups.keySet());
-        if (ids.isEmpty()) {
-            return List.of();
-        }
-        List<GroupOffsets> offsets = Lists.transform(ids, id -> groups.get(id).offsets());
-        Set<String> consumed = offsets.stream()
-                .flatMap(GroupOffsets::partitions)
-                .map(TopicPartition::topic)
-                .collect(Collectors.toSet());
-        Map<String, TopicMetadata> byName = topics.stream()
-                .filter(topic -> consumed.contains(topic.topic()))
-                .collect(Collectors.toMap(TopicMetadata::topic, topic -> topic));
-        var pendingStarts = cluster.offsets(byName.values(), OffsetSpec.earliest());
+        Map<String, Located> groups = describe(cluster, Set.copyOf(names), now::contains, warnings);
+        List<Located> selected = Lists.transform(select(cluster, names, groups.keySet()), groups::get);
         // Read after the commits, which a consumer could otherwise have moved beyond the ends.
-        Map<TopicPartition, Long> ends =
-                cluster.offsets(byName.values(), OffsetSpec.latest()).get();
-        Map<TopicPartition, Long> starts = pendingStarts.get();
-        return offsets.stream()
-                .map(own -> new GroupReport(
-                        own.group(),
-                        groups.get(own.group().id()).coordinator(),
-                        own.positions(shown(own, byName), partition -> Known.of(ends.get(partition))),
-                        starts))
-                .toList();
-    }
-
-    /** All partitions of the group's topics, so that those without a commit show too. */
-    private static Stream<TopicPartition> shown(GroupOffsets group, Map<String, TopicMetadata> topics) {
-        return Stream.concat(
-                group.partitions(),
-                group.partitions()
-                        .map(TopicPartition::topic)
+        var logs = OffsetReader.logs(
+                cluster,
+                selected.stream()
+                        .flatMap(each -> each.offsets().topics(now))
                         .distinct()
-                        .filter(topics::containsKey)
-                        .flatMap(topic -> topics.get(topic).partitionMetadata().stream())
-                        .map(partition -> partition.topicPartition));
+                        .toList());
+        return selected.stream()
+                .map(each -> GroupReport.of(each.offsets(), each.coordinator(), now, logs))
+                .toList();
     }
 
     /**
@@ -151,12 +124,7 @@ public final class GroupReader {
      * Asks all brokers, since looking up the coordinator of an unknown group makes them create the topic of offsets.
      */
     private static Map<String, Located> describe(
-            ClusterClient cluster, Set<String> names, List<TopicMetadata> topics, Consumer<String> warnings) {
-        Map<String, Integer> sizes = topics.stream()
-                .collect(Collectors.toMap(
-                        TopicMetadata::topic, topic -> topic.partitionMetadata().size()));
-        Predicate<TopicPartition> exists =
-                partition -> partition.partition() < sizes.getOrDefault(partition.topic(), 0);
+            ClusterClient cluster, Set<String> names, Predicate<TopicPartition> exists, Consumer<String> warnings) {
         Map<String, Located> groups = new TreeMap<>();
         Set<String> denied = new TreeSet<>();
         cluster.askAll(broker -> describeOn(broker, names, exists), "describe the groups")

@@ -1,6 +1,6 @@
 package io.regent.admin.groups;
 
-import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Lists;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Cells;
@@ -8,15 +8,20 @@ import io.regent.admin.output.Document;
 import io.regent.admin.output.TextTable;
 import io.regent.admin.reading.Group;
 import io.regent.admin.reading.Group.Position;
+import io.regent.admin.reading.GroupOffsets;
 import io.regent.admin.reading.Known;
 import io.regent.admin.reading.Logs;
+import io.regent.admin.topics.Selection;
 import io.regent.broker.group.outline.GroupOutline;
 import io.regent.broker.group.outline.GroupOutline.Assignment;
 import io.regent.broker.group.outline.GroupOutline.Member;
+import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.metadata.TopicMetadata;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -24,11 +29,33 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * One consumer group with its lag, as text and as JSON. Pure.
  *
- * @param starts the log start offsets that are known
+ * @param commits also those of deleted partitions, which have no position
  */
 public record GroupReport(
-        GroupOutline group, int coordinator, List<Position> partitions, Map<TopicPartition, Long> starts) {
+        GroupOutline group,
+        int coordinator,
+        List<Position> partitions,
+        Map<TopicPartition, Long> commits,
+        Function<TopicPartition, Logs.OfPartition> logs) {
     private static final String NO_COMMIT = "no commit";
+
+    /** It shows all partitions of the group's topics, also those without a commit. */
+    public static GroupReport of(
+            GroupOffsets group,
+            int coordinator,
+            MetadataSnapshot now,
+            Function<TopicPartition, Logs.OfPartition> logs) {
+        // A topic that is hidden from the user shows in assignments only, and leaves the lag unknown.
+        var assigned = group.partitions().filter(each -> !group.committed().containsKey(each));
+        var shown = Stream.concat(assigned, group.topics(now).flatMap(TopicMetadata::partitionIds));
+        var positions = group.positions(shown, each -> logs.apply(each).end());
+        return new GroupReport(
+                group.group(),
+                coordinator,
+                positions,
+                ImmutableSortedMap.copyOf(group.committed(), Selection.BY_NAME),
+                logs);
+    }
 
     /**
      * The records in the partitions without a commit; empty if that is unknown. They are not added to the lag, since
@@ -39,8 +66,7 @@ public record GroupReport(
                 partitions,
                 each -> each.committed().isPresent()
                         ? OptionalLong.of(0)
-                        : new Logs.OfPartition(OptionalLong.empty(), Known.of(starts.get(each.id())), each.end())
-                                .records());
+                        : logs.apply(each.id()).records());
     }
 
     public String lagText() {
@@ -50,12 +76,6 @@ public record GroupReport(
             return isComplete ? NO_COMMIT : rest;
         }
         return Cells.number(Group.lagOf(partitions), Cells.UNKNOWN) + (isComplete ? "" : " + " + rest);
-    }
-
-    public Map<TopicPartition, Long> commits() {
-        return committed()
-                .collect(ImmutableMap.toImmutableMap(
-                        Position::id, position -> position.committed().orElseThrow()));
     }
 
     /** Why the coordinator would refuse to change the group's offsets; empty if the group has no members. */

@@ -4,17 +4,21 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.Background;
-import io.regent.admin.connect.BrokerDetails;
+import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.connect.Contact;
 import io.regent.admin.connect.Destination;
+import io.regent.admin.health.Overview.Row;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
+import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.metadata.PartitionMetadata;
+import io.regent.broker.metadata.TopicMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -28,8 +32,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.MetadataResponse;
-import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
 /**
  * The brokers and partitions of a cluster, as one broker reports them. Immutable.
@@ -61,13 +63,11 @@ public record ClusterHealth(
         Map<Integer, Node> live = new TreeMap<>(metadata.brokersById());
         Optional<Integer> controller =
                 Optional.ofNullable(metadata.controller()).map(Node::id);
-        List<PartitionMetadata> partitions = metadata.topicMetadata().stream()
-                .sorted(Comparator.comparing(TopicMetadata::isInternal).thenComparing(TopicMetadata::topic))
-                .flatMap(topic ->
-                        topic.partitionMetadata().stream().sorted(Comparator.comparing(PartitionMetadata::partition)))
-                .toList();
+        MetadataSnapshot now = ClusterClient.snapshot(metadata);
+        List<PartitionMetadata> partitions =
+                now.topics().stream().flatMap(TopicMetadata::partitions).toList();
         Set<Integer> storing = partitions.stream()
-                .flatMap(partition -> partition.replicaIds.stream())
+                .flatMap(partition -> partition.replicas().stream())
                 .collect(Collectors.toSet());
         SortedSet<Integer> down = new TreeSet<>(storing);
         down.addAll(destination.expectedBrokers());
@@ -82,14 +82,12 @@ public record ClusterHealth(
         Map<Integer, BrokerDetails> reached = Maps.toMap(
                 Sets.difference(live.keySet(), unreachable.keySet()),
                 id -> new BrokerDetails(live.get(id), destination.settings()));
-        var serving = new PartitionHealth.Serving(
-                reached.keySet(),
-                Sets.filter(reached.keySet(), id -> !caps.get(id).join()));
-
+        Set<Integer> uncapped =
+                Sets.filter(reached.keySet(), id -> !caps.get(id).join());
         var directories = Maps.toMap(
                 Sets.intersection(reached.keySet(), storing),
                 id -> reached.get(id).directories());
-        PartitionHealth judged = judge(partitions, serving, reached, controller);
+        PartitionHealth judged = judge(now.without(unreachable.keySet()), uncapped, reached, controller);
         List<DiskFailure> disks = directories.keySet().stream()
                 .flatMap(id -> DiskFailure.of(id, directories.get(id).join(), partitions).stream())
                 .toList();
@@ -111,26 +109,40 @@ public record ClusterHealth(
 
     /** Reads {@code min.insync.replicas} from the leaders, since each broker may have another default. */
     private static PartitionHealth judge(
-            List<PartitionMetadata> partitions,
-            PartitionHealth.Serving serving,
+            MetadataSnapshot now,
+            Set<Integer> uncapped,
             Map<Integer, BrokerDetails> brokers,
             Optional<Integer> controller) {
-        Map<Integer, Set<String>> doubtful = partitions.stream()
-                .filter(serving::mayRefuseWrites)
+        List<Row> rows = now.topics().stream()
+                .sorted(TopicMetadata.LISTED)
+                .flatMap(topic -> topic.partitions()
+                        .map(state -> Row.of(
+                                now,
+                                topic.name(),
+                                state,
+                                OptionalInt.empty(),
+                                uncapped.contains(state.leader()),
+                                id -> false)))
+                .toList();
+        Map<Integer, Set<String>> doubtful = rows.stream()
+                .filter(Row::isUncertain)
                 .collect(Collectors.groupingBy(
-                        partition -> partition.leaderId.orElseThrow(),
-                        Collectors.mapping(PartitionMetadata::topic, Collectors.toSet())));
+                        row -> row.state().leader(), Collectors.mapping(Row::topic, Collectors.toSet())));
         var minIsr = Maps.toMap(doubtful.keySet(), id -> brokers.get(id).minIsr(List.copyOf(doubtful.get(id))));
         Map<TopicPartition, List<Integer>> adding = controller
-                .filter(id -> partitions.stream().anyMatch(serving::lacksReplicas))
+                .filter(id -> rows.stream().anyMatch(row -> row.condition() == Condition.UNDER_REPLICATED))
                 .map(brokers::get)
                 .map(broker -> broker.addingReplicas().join())
                 .orElse(Map.of());
-        return PartitionHealth.of(
-                partitions,
-                serving,
-                partition -> partition.leaderId.map(id -> minIsr.get(id).join().get(partition.topic())),
-                adding);
+        List<Row> judged = new ArrayList<>();
+        for (Row row : rows) {
+            int leader = row.state().leader();
+            Integer read = row.isUncertain() ? minIsr.get(leader).join().get(row.topic()) : null;
+            OptionalInt setting = read == null ? OptionalInt.empty() : OptionalInt.of(read);
+            List<Integer> added = adding.getOrDefault(row.id(), List.of());
+            judged.add(Row.of(now, row.topic(), row.state(), setting, uncapped.contains(leader), added::contains));
+        }
+        return PartitionHealth.of(judged);
     }
 
     public List<String> warnings() {

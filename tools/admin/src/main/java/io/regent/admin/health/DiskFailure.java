@@ -1,13 +1,12 @@
 package io.regent.admin.health;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
 import io.regent.admin.common.Units;
+import io.regent.admin.reading.Disks;
+import io.regent.broker.metadata.PartitionMetadata;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 
 /**
  * The failed log directories of a live broker. Immutable.
@@ -22,12 +21,13 @@ public record DiskFailure(int broker, List<String> paths, long offlineReplicas) 
      *     has them too
      */
     public static Optional<DiskFailure> of(
-            int broker, Map<String, Errors> directories, List<PartitionMetadata> partitions) {
-        List<String> failed = Maps.filterValues(directories, Errors.KAFKA_STORAGE_ERROR::equals).keySet().stream()
-                .sorted()
+            int broker, List<Disks.Directory> directories, List<PartitionMetadata> partitions) {
+        List<String> failed = directories.stream()
+                .filter(Disks.Directory::hasFailed)
+                .map(Disks.Directory::path)
                 .toList();
         long offline = partitions.stream()
-                .filter(partition -> partition.offlineReplicaIds.contains(broker))
+                .filter(partition -> partition.offlineReplicas().contains(broker))
                 .count();
         boolean hasFailed = directories.isEmpty() ? offline > 0 : !failed.isEmpty();
         return hasFailed ? Optional.of(new DiskFailure(broker, failed, offline)) : Optional.empty();

@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * The partitions of one snapshot, counted, and in the order in which people want to see them: the worst condition
@@ -54,7 +53,37 @@ public record Overview(
             List<Integer> inSync,
             Condition condition,
             OptionalInt minIsr,
-            boolean isUncertain) {}
+            boolean isUncertain) {
+        /**
+         * @param setting the topic's {@code min.insync.replicas} at the leader, if it is known
+         * @param isUncapped whether the leader requires it even of fewer replicas, as Kafka does before 3.7
+         * @param isAdded whether a reassignment is adding a replica
+         */
+        public static Row of(
+                MetadataSnapshot now,
+                String topic,
+                PartitionMetadata state,
+                OptionalInt setting,
+                boolean isUncapped,
+                IntPredicate isAdded) {
+            OptionalInt minIsr = setting.isEmpty() || isUncapped
+                    ? setting
+                    : OptionalInt.of(
+                            Math.min(setting.getAsInt(), state.replicas().size()));
+            List<Integer> inSync = now.aliveIsr(state);
+            IntPredicate isCopying = isAdded.and(id -> isOnline(now, state, id));
+            Condition condition = now.isAlive(state.leader())
+                    ? Condition.ofLed(state.replicas(), inSync, minIsr.orElse(0), isCopying)
+                    : Condition.LEADERLESS;
+            boolean dependsOnMinIsr =
+                    condition != Condition.LEADERLESS && (isUncapped || condition != Condition.IN_SYNC);
+            return new Row(topic, state, inSync, condition, minIsr, dependsOnMinIsr && minIsr.isEmpty());
+        }
+
+        TopicPartition id() {
+            return new TopicPartition(topic, state.partition());
+        }
+    }
 
     /**
      * @param preferred for how many partitions the broker is the preferred leader
@@ -75,8 +104,7 @@ public record Overview(
     /** Takes some milliseconds for 200,000 partitions. */
     public static Overview of(MetadataSnapshot snapshot, HealthCriteria criteria, AddedReplicas added) {
         List<TopicMetadata> topics = new ArrayList<>(snapshot.topics());
-        topics.sort(Comparator.comparing((TopicMetadata topic) -> Topic.isInternal(topic.name()))
-                .thenComparing(TopicMetadata::name));
+        topics.sort(TopicMetadata.LISTED);
         List<Row> troubled = new ArrayList<>();
         Set<String> uncertainTopics = new HashSet<>();
         SortedMap<Integer, Load> loads = new TreeMap<>();
@@ -146,20 +174,10 @@ public record Overview(
                                     .getOrDefault(
                                             state.leader(), criteria.settings().defaultMinIsr()));
             boolean isUncapped = criteria.withUncappedMinIsr().contains(state.leader());
-            OptionalInt minIsr = setting.isEmpty() || isUncapped
-                    ? setting
-                    : OptionalInt.of(
-                            Math.min(setting.getAsInt(), state.replicas().size()));
-            List<Integer> inSync = snapshot.aliveIsr(state);
             TopicPartition partition = new TopicPartition(topic.name(), state.partition());
-            IntPredicate isCopying = id -> isOnline(snapshot, state, id)
-                    && (added.contains(partition, id) || criteria.listed().contains(partition, id));
-            Condition condition = snapshot.isAlive(state.leader())
-                    ? Condition.ofLed(state.replicas(), inSync, minIsr.orElse(0), isCopying)
-                    : Condition.LEADERLESS;
-            boolean dependsOnMinIsr =
-                    condition != Condition.LEADERLESS && (isUncapped || condition != Condition.IN_SYNC);
-            return new Row(topic.name(), state, inSync, condition, minIsr, dependsOnMinIsr && minIsr.isEmpty());
+            IntPredicate isAdded =
+                    id -> added.contains(partition, id) || criteria.listed().contains(partition, id);
+            return Row.of(snapshot, topic.name(), state, setting, isUncapped, isAdded);
         });
     }
 

@@ -1,19 +1,14 @@
 package io.regent.admin.health;
 
 import com.google.common.base.Joiner;
-import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ListMultimap;
 import io.regent.admin.common.Units;
+import io.regent.admin.health.Overview.Row;
 import io.regent.admin.output.Document;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 
 /**
  * The partitions that lack a leader or replicas, by name. Each is in one list only. Immutable.
@@ -29,66 +24,19 @@ public record PartitionHealth(
         List<String> unjudged) {
     private static final int MAX_NAMED = 5;
 
-    /**
-     * The brokers that count as leaders and as members of an ISR. A dead one may stay either until its session ends.
-     *
-     * @param uncapped those that require {@code min.insync.replicas} even of a partition with fewer replicas, as Kafka
-     *     does before 3.7
-     */
-    public record Serving(Set<Integer> brokers, Set<Integer> uncapped) {
-        boolean isOnline(PartitionMetadata partition, int replica) {
-            return brokers.contains(replica) && !partition.offlineReplicaIds.contains(replica);
-        }
-
-        boolean leads(PartitionMetadata partition) {
-            return partition.leaderId.filter(brokers::contains).isPresent();
-        }
-
-        List<Integer> inSync(PartitionMetadata partition) {
-            return partition.inSyncReplicaIds.stream().filter(brokers::contains).toList();
-        }
-
-        boolean lacksReplicas(PartitionMetadata partition) {
-            return leads(partition) && inSync(partition).size() < partition.replicaIds.size();
-        }
-
-        /** Whether it depends on {@code min.insync.replicas} if the partition takes writes. */
-        boolean mayRefuseWrites(PartitionMetadata partition) {
-            return lacksReplicas(partition)
-                    || partition.leaderId.filter(uncapped::contains).isPresent();
-        }
-    }
-
-    /**
-     * @param minIsr the setting at the leader, if it is known. It is needed only for the partitions that may refuse
-     *     writes
-     * @param adding the replicas that reassignments are adding. While they are online, they do not count as missing
-     */
-    public static PartitionHealth of(
-            List<PartitionMetadata> partitions,
-            Serving serving,
-            Function<PartitionMetadata, Optional<Integer>> minIsr,
-            Map<TopicPartition, List<Integer>> adding) {
-        ListMultimap<Condition, TopicPartition> judged = ArrayListMultimap.create();
-        for (PartitionMetadata partition : partitions) {
-            int required =
-                    serving.mayRefuseWrites(partition) ? minIsr.apply(partition).orElse(1) : 1;
-            List<Integer> added = adding.getOrDefault(partition.topicPartition, List.of());
-            IntPredicate isCopying = id -> serving.isOnline(partition, id) && added.contains(id);
-            Condition condition = serving.leads(partition)
-                    ? Condition.ofLed(partition.replicaIds, serving.inSync(partition), required, isCopying)
-                    : Condition.LEADERLESS;
-            judged.put(condition, partition.topicPartition);
-        }
+    public static PartitionHealth of(List<Row> rows) {
+        Function<Condition, List<TopicPartition>> in = condition -> rows.stream()
+                .filter(row -> row.condition() == condition)
+                .map(Row::id)
+                .toList();
         return new PartitionHealth(
-                partitions.size(),
-                List.copyOf(judged.get(Condition.LEADERLESS)),
-                List.copyOf(judged.get(Condition.BELOW_MIN_ISR)),
-                List.copyOf(judged.get(Condition.UNDER_REPLICATED)),
-                partitions.stream()
-                        .filter(serving::mayRefuseWrites)
-                        .filter(partition -> minIsr.apply(partition).isEmpty())
-                        .map(PartitionMetadata::topic)
+                rows.size(),
+                in.apply(Condition.LEADERLESS),
+                in.apply(Condition.BELOW_MIN_ISR),
+                in.apply(Condition.UNDER_REPLICATED),
+                rows.stream()
+                        .filter(Row::isUncertain)
+                        .map(Row::topic)
                         .distinct()
                         .toList());
     }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.internals.Topic;
 
 /**
  * The conditions of a topic's partitions, counted as in an {@link Overview}. Immutable.
@@ -29,7 +28,8 @@ public record TopicHealth(
         return overview.topics().stream()
                 .filter(topic -> topic.name().contains(filter) && (!troubledOnly || troubled.containsKey(topic.name())))
                 .map(topic -> of(overview, topic, troubled.getOrDefault(topic.name(), List.of())))
-                .sorted(Comparator.comparing(TopicHealth::isInternal).thenComparing(TopicHealth::condition))
+                .sorted(Comparator.comparing((TopicHealth each) -> each.topic.isInternal())
+                        .thenComparing(TopicHealth::condition))
                 .toList();
     }
 
@@ -57,17 +57,5 @@ public record TopicHealth(
                 overview.uncertainTopics().contains(topic.name()) ? OptionalLong.empty() : OptionalLong.of(belowMinIsr),
                 belowMinIsr + underReplicated + copying,
                 copying);
-    }
-
-    public boolean isInternal() {
-        return Topic.isInternal(topic.name());
-    }
-
-    /** The fewest replicas of any partition, since one that is being reassigned has more. */
-    public int replicationFactor() {
-        return topic.partitions()
-                .mapToInt(state -> state.replicas().size())
-                .min()
-                .orElse(0);
     }
 }

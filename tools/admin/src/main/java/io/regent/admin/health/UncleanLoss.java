@@ -5,9 +5,9 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
-import io.regent.admin.connect.BrokerDetails;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.groups.GroupReader;
+import io.regent.broker.metadata.PartitionMetadata;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 
 /**
  * What an unclean election would cost a partition. Only the offline replicas know where the log ended, so the amount
@@ -32,15 +31,12 @@ public record UncleanLoss(TopicPartition partition, int candidate, Map<Integer, 
 
     /** For those of the partitions that have a live replica and no leader. */
     public static Map<TopicPartition, UncleanLoss> read(
-            ClusterClient cluster, List<PartitionMetadata> partitions, Consumer<String> warnings) {
+            ClusterClient cluster, Map<TopicPartition, PartitionMetadata> partitions, Consumer<String> warnings) {
         Map<Integer, Node> brokers = Maps.uniqueIndex(cluster.contact().brokers(), Node::id);
-        List<PartitionMetadata> leaderless = partitions.stream()
-                .filter(partition -> partition.leaderId.isEmpty())
-                .toList();
+        var leaderless = Maps.filterValues(partitions, partition -> !partition.hasLeader());
         ListMultimap<Integer, TopicPartition> held = LinkedListMultimap.create();
-        leaderless.forEach(partition -> partition.replicaIds.stream()
-                .filter(brokers::containsKey)
-                .forEach(id -> held.put(id, partition.topicPartition)));
+        leaderless.forEach((name, partition) ->
+                partition.replicas().stream().filter(brokers::containsKey).forEach(id -> held.put(id, name)));
         if (held.isEmpty()) {
             return Map.of();
         }
@@ -49,19 +45,19 @@ public record UncleanLoss(TopicPartition partition, int candidate, Map<Integer, 
                 id -> new BrokerDetails(brokers.get(id), cluster.destination().settings()).logEnds(held.get(id)));
         Map<TopicPartition, Long> consumed = highestCommits(cluster, warnings);
         Map<TopicPartition, UncleanLoss> losses = new LinkedHashMap<>();
-        for (PartitionMetadata partition : leaderless) {
-            TopicPartition name = partition.topicPartition;
+        leaderless.forEach((name, partition) -> {
             Map<Integer, Long> logEnds = Maps.filterValues(
                     Maps.transformValues(pending, ends -> ends.join().get(name)), Objects::nonNull);
             // Metadata may still list a replica as offline after its broker has returned, so its own response counts
             // first.
-            partition.replicaIds.stream()
+            partition.replicas().stream()
                     .filter(id -> logEnds.containsKey(id)
-                            || (brokers.containsKey(id) && !partition.offlineReplicaIds.contains(id)))
+                            || (brokers.containsKey(id)
+                                    && !partition.offlineReplicas().contains(id)))
                     .findFirst()
                     .ifPresent(first -> losses.put(
                             name, new UncleanLoss(name, first, Map.copyOf(logEnds), consumed.getOrDefault(name, 0L))));
-        }
+        });
         return losses;
     }
 

@@ -1,7 +1,7 @@
 /**
  * This package judges the health of brokers, disks and partitions.
  *
- * <p>Begin with {@code Condition}. {@code ClusterHealth} applies it for commands, and {@code Overview} to a node's own
- * metadata.
+ * <p>Begin with {@code Overview.Row}, which judges a partition. {@code ClusterHealth} reads what it needs for commands,
+ * and {@code Overview} takes it from a node's own metadata.
  */
 package io.regent.admin.health;

@@ -1,45 +1,48 @@
 package io.regent.admin.operations;
 
 import com.google.common.base.Splitter;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.Background;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClientSettings;
-import io.regent.common.ExceptionText;
+import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.reading.Disks;
 import io.regent.controller.election.fitness.Right;
-import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.MinIsrOverrides;
-import io.regent.metadata.PartitionId;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.function.BiFunction;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.admin.LogDirDescription;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
-import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.utils.Utils;
 
-/** Queries brokers for what ZooKeeper does not hold, with Kafka's admin client. One thread. */
+/** Queries brokers for what ZooKeeper does not hold. One thread. */
 public final class BrokerQueries {
     /** For all brokers together, which are queried at once. */
     private static final int TIMEOUT_MS = 15_000;
+
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
     private final ClientSettings settings;
     private final SortedMap<Integer, BrokerRegistration> brokers;
@@ -55,47 +58,8 @@ public final class BrokerQueries {
         this.brokers = brokers;
     }
 
-    Responses<BrokerDisks> disks() {
-        return query(
-                Right.DESCRIBE_CLUSTER,
-                (admin, id) -> admin.describeLogDirs(List.of(id))
-                        .descriptions()
-                        .get(id)
-                        .thenApply(directories -> disks(directories.values())));
-    }
-
-    private static BrokerDisks disks(Collection<LogDirDescription> directories) {
-        Map<PartitionId, Long> logBytes = new HashMap<>();
-        List<BrokerDisks.Volume> volumes = new ArrayList<>();
-        for (LogDirDescription directory : directories) {
-            if (directory.error() == null) {
-                directory
-                        .replicaInfos()
-                        .forEach((partition, log) -> logBytes.merge(
-                                new PartitionId(partition.topic(), partition.partition()), log.size(), Math::max));
-                if (directory.totalBytes().isPresent()
-                        && directory.usableBytes().isPresent()) {
-                    volumes.add(new BrokerDisks.Volume(
-                            directory.totalBytes().getAsLong(),
-                            directory.usableBytes().getAsLong()));
-                }
-            }
-        }
-        return new BrokerDisks(logBytes, volumes);
-    }
-
-    /** For a broker with a failed log directory, the partitions in its other directories. */
-    Responses<Optional<Set<PartitionId>>> survivingLogs() {
-        return query(
-                Right.DESCRIBE_CLUSTER,
-                (admin, id) -> admin.describeLogDirs(List.of(id))
-                        .descriptions()
-                        .get(id)
-                        .thenApply(directories -> directories.values().stream()
-                                        .allMatch(directory -> directory.error() == null)
-                                ? Optional.empty()
-                                : Optional.of(
-                                        disks(directories.values()).logBytes().keySet())));
+    Responses<Disks> disks() {
+        return query(Right.DESCRIBE_CLUSTER, id -> broker -> Disks.read(broker, Optional.empty(), true));
     }
 
     /** The brokers that are known to apply {@code min.insync.replicas} even to a partition with fewer replicas. */
@@ -116,13 +80,20 @@ public final class BrokerQueries {
     }
 
     Responses<Integer> minIsr() {
-        return query(Right.DESCRIBE_CONFIGS, (admin, id) -> {
-            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, id.toString());
-            return admin.describeConfigs(List.of(broker))
-                    .values()
-                    .get(broker)
-                    .thenApply(config -> Integer.valueOf(
-                            config.get(MinIsrOverrides.KEY).value().strip()));
+        return query(Right.DESCRIBE_CONFIGS, id -> broker -> {
+            var resource = new DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.BROKER.id())
+                    .setResourceName(Integer.toString(id))
+                    .setConfigurationKeys(List.of(MinIsrOverrides.KEY));
+            var request = new DescribeConfigsRequest.Builder(
+                    new DescribeConfigsRequestData().setResources(List.of(resource)));
+            var result = broker.send(request, DescribeConfigsResponse.class)
+                    .data()
+                    .results()
+                    .getFirst();
+            Errors.forCode(result.errorCode()).maybeThrow();
+            return Integer.valueOf(
+                    Iterables.getOnlyElement(result.configs()).value().strip());
         });
     }
 
@@ -134,45 +105,40 @@ public final class BrokerQueries {
                 .toList();
     }
 
-    private <T> Responses<T> query(Right needed, BiFunction<Admin, Integer, KafkaFuture<T>> request) {
+    private <T> Responses<T> query(Right needed, IntFunction<ClusterClient.BrokerCall<T>> call) {
         Responses<T> responses = new Responses<>(new TreeMap<>(), new TreeMap<>());
-        List<String> addresses = addresses();
-        if (addresses.isEmpty()) {
-            return failAll(
-                    "it has no " + settings.protocol() + " listener; give the clients' settings with --command-config");
-        }
-        Admin admin;
-        try {
-            admin = Admin.create(config(addresses));
-        } catch (KafkaException e) {
-            return failAll(ExceptionText.ofRootCause(e));
-        }
-        try {
-            Map<Integer, KafkaFuture<T>> pending = new TreeMap<>();
-            brokers.keySet().forEach(id -> pending.put(id, request.apply(admin, id)));
-            pending.forEach((id, future) -> {
-                try {
-                    responses
-                            .values()
-                            .put(
-                                    id,
-                                    future.toCompletionStage()
-                                            .toCompletableFuture()
-                                            .join());
-                } catch (CompletionException e) {
-                    responses.failures().put(id, reason(e.getCause(), needed));
-                }
-            });
-            return responses;
-        } finally {
-            admin.close(Duration.ZERO);
-        }
+        var pending = Maps.toMap(
+                brokers.keySet(),
+                id -> Background.start(() -> ask(brokers.get(id), call.apply(id)))
+                        .orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        pending.forEach((id, response) -> {
+            try {
+                responses.values().put(id, response.join());
+            } catch (CompletionException e) {
+                responses.failures().put(id, reason(e.getCause(), needed));
+            }
+        });
+        return responses;
     }
 
-    private <T> Responses<T> failAll(String reason) {
-        SortedMap<Integer, String> failures = new TreeMap<>();
-        brokers.keySet().forEach(id -> failures.put(id, reason));
-        return new Responses<>(new TreeMap<>(), failures);
+    /** It retries, since a broker registers before it accepts connections. */
+    private <T> T ask(BrokerRegistration broker, ClusterClient.BrokerCall<T> call)
+            throws IOException, InterruptedException {
+        Endpoint at = endpoint(broker)
+                .orElseThrow(() -> new CommandFailure("it has no " + settings.protocol()
+                        + " listener; give the clients' settings with --command-config"));
+        Stopwatch waited = Stopwatch.createStarted();
+        while (true) {
+            try (BrokerProbe probe = BrokerProbe.connect(at.host(), at.port(), settings, TIMEOUT_MS)) {
+                return call.on(probe);
+            } catch (IOException e) {
+                if (!Background.isUnreachable(e)
+                        || waited.elapsed().plus(RETRY_PAUSE).toMillis() > TIMEOUT_MS) {
+                    throw e;
+                }
+                Thread.sleep(RETRY_PAUSE);
+            }
+        }
     }
 
     private static String reason(Throwable failure, Right needed) {
@@ -181,15 +147,7 @@ public final class BrokerQueries {
         }
         return failure instanceof TimeoutException
                 ? "no response within " + TIMEOUT_MS / 1_000 + " s"
-                : ExceptionText.of(failure);
-    }
-
-    private Map<String, Object> config(List<String> addresses) {
-        Map<String, Object> config = new HashMap<>(settings.kafka());
-        config.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, addresses);
-        config.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
-        config.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
-        return config;
+                : Background.reason(failure);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.connect.Reads;
 import io.regent.admin.output.Output;
+import io.regent.admin.reading.Disks;
 import io.regent.broker.StartupException;
 import io.regent.controller.core.leadership.MinIsr;
 import io.regent.controller.core.leadership.RestartCheck;
@@ -18,7 +19,6 @@ import io.regent.controller.zk.shared.ClusterAcls;
 import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.controller.zk.store.ClusterReader;
-import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -228,10 +228,16 @@ public final class OperatedCluster implements AutoCloseable {
         }
         ImageEditor editor = image.edit();
         new BrokerQueries(settings, Maps.filterKeys(image.brokers(), suspects::containsKey))
-                .survivingLogs()
+                .disks()
                 .values()
-                .forEach((id, surviving) -> surviving.ifPresent(
-                        logs -> editor.putOfflineReplicas(id, Sets.difference(suspects.get(id), logs))));
+                .forEach((id, disks) -> {
+                    if (disks.directories().stream()
+                            .anyMatch(each -> each.problem().isPresent())) {
+                        editor.putOfflineReplicas(
+                                id,
+                                Sets.difference(suspects.get(id), disks.sizes().keySet()));
+                    }
+                });
         return editor.image();
     }
 
@@ -254,7 +260,7 @@ public final class OperatedCluster implements AutoCloseable {
     }
 
     /** The logs and volumes of the live brokers. */
-    public BrokerQueries.Responses<BrokerDisks> disks(ClusterImage image) {
+    public BrokerQueries.Responses<Disks> disks(ClusterImage image) {
         return new BrokerQueries(settings, image.brokers()).disks();
     }
 

@@ -1,6 +1,8 @@
 package io.regent.admin.reading;
 
 import io.regent.broker.group.outline.GroupOutline;
+import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.metadata.TopicMetadata;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +19,15 @@ public record GroupOffsets(GroupOutline group, Map<TopicPartition, Long> committ
     public Stream<TopicPartition> partitions() {
         return Stream.concat(
                 committed.keySet().stream(), group.members().stream().flatMap(member -> member.partitions().stream()));
+    }
+
+    /** The topics in which it has such a partition. A coordinator may still have offsets of deleted ones. */
+    public Stream<TopicMetadata> topics(MetadataSnapshot now) {
+        return partitions()
+                .filter(now::contains)
+                .map(TopicPartition::topic)
+                .distinct()
+                .flatMap(name -> now.topic(name).stream());
     }
 
     /** The group's position in each of these partitions, by topic and number. */

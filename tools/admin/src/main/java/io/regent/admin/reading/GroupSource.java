@@ -141,27 +141,15 @@ final class GroupSource implements Reading.Source<Groups> {
     private static Group.Details details(MetadataSnapshot now, GroupOffsets state, Table<String, Integer, Long> ends) {
         List<Group.Position> positions =
                 state.positions(state.partitions().filter(now::contains), partition -> Known.of(ends, partition));
+        long committed =
+                state.committed().keySet().stream().filter(now::contains).count();
         return new Group.Details(
                 state.group().type(),
                 state.group().state(),
                 state.group().members(),
                 positions,
                 Group.lagOf(positions),
-                uncommittedPartitions(now, positions));
-    }
-
-    /** Counted from the topics, since a group without members has no position in a partition that it has never read. */
-    private static long uncommittedPartitions(MetadataSnapshot now, List<Group.Position> positions) {
-        long all = positions.stream()
-                .map(Group.Position::topic)
-                .distinct()
-                .flatMap(topic -> now.topic(topic).stream())
-                .mapToLong(TopicMetadata::partitionCount)
-                .sum();
-        return all
-                - positions.stream()
-                        .filter(position -> position.committed().isPresent())
-                        .count();
+                state.topics(now).mapToLong(TopicMetadata::partitionCount).sum() - committed);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.regent.admin.reading;
 
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
+import io.regent.broker.group.outline.CoordinatorClient.Connection;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,10 +33,21 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
  * @param offsets by topic and partition
  * @param errors why the other partitions are missing
  */
-record LeaderOffsets(Table<String, Integer, Long> offsets, Set<Errors> errors) {
+public record LeaderOffsets(Table<String, Integer, Long> offsets, Set<Errors> errors) {
 
-    /** @param timestamp {@link ListOffsetsRequest#EARLIEST_TIMESTAMP} or {@link ListOffsetsRequest#LATEST_TIMESTAMP} */
-    static LeaderOffsets read(BrokerCalls.Peer leader, Collection<TopicPartition> partitions, long timestamp)
+    /** @param timestamp a time, or one of the constants of {@link ListOffsetsRequest} */
+    public static LeaderOffsets read(Connection leader, Collection<TopicPartition> partitions, long timestamp)
+            throws IOException {
+        var request = ListOffsetsRequest.Builder.forConsumer(false, IsolationLevel.READ_UNCOMMITTED);
+        return read(leader, request, partitions, timestamp);
+    }
+
+    /** @param request says who asks, which decides whether a follower responds too */
+    public static LeaderOffsets read(
+            Connection leader,
+            ListOffsetsRequest.Builder request,
+            Collection<TopicPartition> partitions,
+            long timestamp)
             throws IOException {
         Table<String, Integer, Long> offsets = HashBasedTable.create();
         Set<Errors> errors = EnumSet.noneOf(Errors.class);
@@ -49,9 +62,7 @@ record LeaderOffsets(Table<String, Integer, Long> offsets, Set<Errors> errors) {
                             .setPartitionIndex(partition.partition())
                             .setTimestamp(timestamp));
         }
-        ListOffsetsRequest.Builder request = ListOffsetsRequest.Builder.forConsumer(
-                        false, IsolationLevel.READ_UNCOMMITTED)
-                .setTargetTimes(List.copyOf(topics.values()));
+        request.setTargetTimes(List.copyOf(topics.values()));
         for (ListOffsetsTopicResponse topic :
                 leader.send(request, ListOffsetsResponse.class).topics()) {
             for (ListOffsetsPartitionResponse partition : topic.partitions()) {
@@ -65,8 +76,13 @@ record LeaderOffsets(Table<String, Integer, Long> offsets, Set<Errors> errors) {
         return new LeaderOffsets(offsets, errors);
     }
 
+    public OptionalLong of(TopicPartition partition) {
+        return Known.of(offsets, partition);
+    }
+
     /** The partitions that have a live leader, by its id. */
-    static SortedMap<Integer, List<TopicPartition>> byLeader(MetadataSnapshot now, Stream<TopicPartition> partitions) {
+    public static SortedMap<Integer, List<TopicPartition>> byLeader(
+            MetadataSnapshot now, Stream<TopicPartition> partitions) {
         SortedMap<Integer, List<TopicPartition>> led = new TreeMap<>();
         partitions.forEach(partition -> now.partition(partition)
                 .filter(state -> now.isAlive(state.leader()))

@@ -47,7 +47,7 @@ final class LogSource implements Reading.Source<Logs> {
         long atMs = clockMs.getAsLong();
         Set<String> problems = new LinkedHashSet<>(layout.problems());
         Map<Integer, BrokerLogs> answers = ask(now, problems);
-        Map<Integer, List<Logs.Directory>> disks = new HashMap<>();
+        Map<Integer, List<Disks.Directory>> disks = new HashMap<>();
         answers.forEach((broker, answer) -> {
             problems.addAll(answer.problems(broker));
             answer.disks().ifPresent(found -> disks.put(broker, found.directories()));
@@ -75,11 +75,8 @@ final class LogSource implements Reading.Source<Logs> {
     }
 
     private Map<Integer, BrokerLogs> ask(MetadataSnapshot now, Set<String> problems) throws InterruptedException {
-        Map<Integer, List<TopicPartition>> led = LeaderOffsets.byLeader(
-                now,
-                now.topics().stream()
-                        .flatMap(topic ->
-                                topic.partitions().map(state -> new TopicPartition(topic.name(), state.partition()))));
+        Map<Integer, List<TopicPartition>> led =
+                LeaderOffsets.byLeader(now, now.topics().stream().flatMap(TopicMetadata::partitionIds));
         Set<Integer> storing = new TreeSet<>();
         now.topics().forEach(topic -> topic.partitions().forEach(state -> storing.addAll(state.replicas())));
         storing.stream()

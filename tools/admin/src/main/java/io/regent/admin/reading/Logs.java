@@ -3,7 +3,6 @@ package io.regent.admin.reading;
 import io.regent.broker.metadata.TopicMetadata;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 
@@ -14,7 +13,7 @@ import org.apache.kafka.common.Uuid;
  * @param disks the log directories of the brokers that reported them, by broker id
  * @param problems a sentence for each reason why values are missing
  */
-public record Logs(Map<String, OfTopic> topics, Map<Integer, List<Directory>> disks, List<String> problems) {
+public record Logs(Map<String, OfTopic> topics, Map<Integer, List<Disks.Directory>> disks, List<String> problems) {
 
     /**
      * The sums over a topic's partitions; each is known only if all its parts are.
@@ -58,18 +57,6 @@ public record Logs(Map<String, OfTopic> topics, Map<Integer, List<Directory>> di
                     : OptionalLong.empty();
         }
     }
-
-    /**
-     * @param bytes of the logs in it
-     * @param totalBytes of its file system, as is {@code usableBytes}; Kafka reports them from 3.3 on
-     * @param error why it cannot be used
-     */
-    public record Directory(
-            String path,
-            OptionalLong bytes,
-            OptionalLong totalBytes,
-            OptionalLong usableBytes,
-            Optional<String> error) {}
 
     /** Before the first reading. */
     public static final Logs NOT_KNOWN = new Logs(Map.of(), Map.of(), List.of("The brokers have not reported yet"));

@@ -2,33 +2,22 @@ package io.regent.admin.reading;
 
 import io.regent.admin.reading.BrokerCalls.Question;
 import io.regent.broker.cluster.insight.BrokerAccess;
-import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataBroker;
-import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataEndpoint;
-import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
 import org.apache.kafka.common.network.ListenerName;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
-import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,10 +69,12 @@ final class MetadataSource implements Reading.Source<Layout> {
     }
 
     private Layout read(BrokerCalls.Peer broker, BrokerAccess.Registered expected) throws IOException {
-        MetadataSnapshot snapshot = snapshot(
-                broker.send(MetadataRequest.Builder.allTopics(), MetadataResponse.class)
-                        .data(),
-                expected.brokers().stream().map(Node::id).collect(Collectors.toSet()));
+        MetadataResponse response = broker.send(MetadataRequest.Builder.allTopics(), MetadataResponse.class);
+        // The response lists a controller-only node too, while it is the active controller.
+        Set<Integer> others = new HashSet<>(response.brokersById().keySet());
+        expected.brokers().forEach(node -> others.remove(node.id()));
+        MetadataSnapshot snapshot =
+                MetadataSnapshot.of(response.data(), listener.value()).without(others);
         // A topic that ACLs hide is left out, as is one that is being created or deleted. Only a request that names it
         // gets the reason.
         List<String> missing = expected.topics().stream()
@@ -96,39 +87,6 @@ final class MetadataSource implements Reading.Source<Layout> {
         return new Layout(
                 snapshot,
                 hidden.isEmpty() ? List.of() : List.of("Topics are missing: " + Rights.explainHidden(hidden)));
-    }
-
-    /** @param ids of the brokers; the response lists a controller-only node too, while it is the active controller */
-    private MetadataSnapshot snapshot(MetadataResponseData response, Set<Integer> ids) {
-        List<UpdateMetadataBroker> live = response.brokers().stream()
-                .filter(each -> ids.contains(each.nodeId()))
-                .map(each -> new UpdateMetadataBroker()
-                        .setId(each.nodeId())
-                        .setRack(each.rack())
-                        .setEndpoints(List.of(new UpdateMetadataEndpoint()
-                                .setListener(listener.value())
-                                .setHost(each.host())
-                                .setPort(each.port()))))
-                .toList();
-        List<UpdateMetadataPartitionState> states = new ArrayList<>();
-        Map<String, Uuid> topicIds = new HashMap<>();
-        for (MetadataResponseTopic topic : response.topics()) {
-            topicIds.put(topic.name(), topic.topicId());
-            topic.partitions()
-                    .forEach(partition -> states.add(new UpdateMetadataPartitionState()
-                            .setTopicName(topic.name())
-                            .setPartitionIndex(partition.partitionIndex())
-                            .setLeader(partition.leaderId())
-                            .setLeaderEpoch(partition.leaderEpoch())
-                            .setReplicas(partition.replicaNodes())
-                            .setIsr(partition.isrNodes())
-                            .setOfflineReplicas(partition.offlineReplicas())));
-        }
-        MetadataCache cache = new MetadataCache();
-        cache.update(new UpdateMetadataRequest.Builder(
-                        ApiKeys.UPDATE_METADATA.latestVersion(), response.controllerId(), 0, -1, states, live, topicIds)
-                .build());
-        return cache.current();
     }
 
     @Override

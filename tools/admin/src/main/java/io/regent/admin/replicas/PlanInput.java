@@ -1,5 +1,6 @@
 package io.regent.admin.replicas;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
@@ -8,6 +9,7 @@ import io.regent.admin.operations.ClusterBrokers;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.PlanReport;
 import io.regent.admin.output.Output;
+import io.regent.admin.reading.Disks;
 import io.regent.common.Printable;
 import io.regent.controller.core.planner.Goal;
 import io.regent.controller.core.planner.Layout;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -79,7 +82,7 @@ public record PlanInput(Layout layout, SortedSet<Integer> drain, List<String> wa
     }
 
     private static Map<Integer, BrokerDisks> disks(
-            BrokerQueries.Responses<BrokerDisks> disks, Goal.Measure measure, List<String> warnings) {
+            BrokerQueries.Responses<Disks> disks, Goal.Measure measure, List<String> warnings) {
         SortedMap<Integer, String> failures = disks.failures();
         if (!failures.isEmpty()) {
             String reason = "the sizes on " + Output.brokers(failures.keySet()) + " ("
@@ -90,7 +93,7 @@ public record PlanInput(Layout layout, SortedSet<Integer> drain, List<String> wa
             }
             warnings.add("Cannot read " + reason + ", so the plan may fill a disk there.");
         }
-        return disks.values();
+        return new TreeMap<>(Maps.transformValues(disks.values(), Disks::forPlanner));
     }
 
     /** @throws CommandFailure if a broker to drain is unknown */

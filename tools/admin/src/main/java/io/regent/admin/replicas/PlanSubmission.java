@@ -1,10 +1,12 @@
 package io.regent.admin.replicas;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.PlanRate;
 import io.regent.admin.operations.PlanReport;
+import io.regent.admin.reading.Disks;
 import io.regent.common.Printable;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
@@ -16,6 +18,7 @@ import io.regent.metadata.PlanHead;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -71,7 +74,8 @@ public record PlanSubmission(
         Optional<Plan> plan = approval.moves().isEmpty()
                 ? Optional.empty()
                 : Optional.of(plan(
-                        approval.movesWithSizes(cluster.disks(image).values()),
+                        approval.movesWithSizes(Map.copyOf(
+                                Maps.transformValues(cluster.disks(image).values(), Disks::forPlanner))),
                         drain,
                         accepted(approval.moves(), refusing)));
         boolean isStored = plan.isPresent()

@@ -10,12 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
  * The offsets that some partitions have. The ends are read before any search by time, so a record that arrives in
@@ -38,24 +36,11 @@ public record LogRanges(
     }
 
     /** @throws CommandFailure unless the leaders of all these partitions respond */
-    public static LogRanges read(ClusterClient cluster, List<PartitionMetadata> partitions) {
-        for (PartitionMetadata partition : partitions) {
-            if (partition.leaderId.isEmpty()) {
-                throw new CommandFailure("partition " + partition.topicPartition
-                        + " has no leader, so nothing was changed; select the others as TOPIC:N,N, or see: "
-                        + cluster.destination().suggest("health"));
-            }
-        }
-        Function<OffsetSpec, Map<TopicPartition, Long>> list = which -> {
-            var request = partitions.stream()
-                    .collect(Collectors.toMap(partition -> partition.topicPartition, partition -> which));
-            var found = cluster.await(cluster.admin().listOffsets(request).all(), "read the offsets of the partitions");
-            return Maps.filterValues(Maps.transformValues(found, each -> each.offset()), offset -> offset >= 0);
-        };
+    public static LogRanges read(ClusterClient cluster, List<TopicPartition> partitions) {
         return new LogRanges(
-                list.apply(OffsetSpec.earliest()),
-                list.apply(OffsetSpec.latest()),
-                time -> list.apply(OffsetSpec.forTimestamp(time.toEpochMilli())));
+                OffsetReader.require(cluster, partitions, ListOffsetsRequest.EARLIEST_TIMESTAMP),
+                OffsetReader.require(cluster, partitions, ListOffsetsRequest.LATEST_TIMESTAMP),
+                time -> OffsetReader.require(cluster, partitions, time.toEpochMilli()));
     }
 
     public long nearest(TopicPartition partition, long offset) {

@@ -6,6 +6,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Cells;
 import io.regent.admin.output.Document;
+import io.regent.broker.metadata.TopicMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,6 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 
 /**
  * How {@code topic alter} changes one topic, and what follows from that. Pure.
@@ -53,21 +53,21 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
     /** @throws CommandFailure if the topic cannot have so many partitions, or a setting to remove is unknown */
     public static TopicChange of(
             TopicMetadata topic, Config current, Optional<Integer> partitions, Map<String, Optional<String>> wanted) {
-        int count = topic.partitionMetadata().size();
+        int count = topic.partitionCount();
         int newCount = partitions.orElse(count);
         if (newCount < count) {
-            throw new CommandFailure("topic " + topic.topic() + " has " + Units.count(count, "partition")
+            throw new CommandFailure("topic " + topic.name() + " has " + Units.count(count, "partition")
                     + ", and none can be removed; --partitions is the new total");
         }
         if (newCount > count && topic.isInternal()) {
-            throw new CommandFailure(topic.topic()
+            throw new CommandFailure(topic.name()
                     + " is an internal topic; with more partitions, the brokers would not find what it stores");
         }
         List<Setting> settings = new ArrayList<>();
         wanted.forEach((key, value) -> {
             Optional<ConfigEntry> entry = Optional.ofNullable(current.get(key));
             if (entry.isEmpty() && value.isEmpty()) {
-                throw new CommandFailure("topic " + topic.topic() + " has no setting " + key);
+                throw new CommandFailure("topic " + topic.name() + " has no setting " + key);
             }
             if (!entry.filter(own -> own.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                     .map(ConfigEntry::value)
@@ -84,7 +84,7 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
     }
 
     public boolean addsPartitions() {
-        return partitions > topic.partitionMetadata().size();
+        return partitions > topic.partitionCount();
     }
 
     public boolean isEmpty() {
@@ -97,8 +97,8 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
             warnings.add(
                     "partitions cannot be removed again, and new records of a key may go to another partition than its old ones");
         }
-        int fewestInSync = topic.partitionMetadata().stream()
-                .mapToInt(partition -> partition.inSyncReplicaIds.size())
+        int fewestInSync = topic.partitions()
+                .mapToInt(partition -> partition.isr().size())
                 .min()
                 .orElse(0);
         for (Setting setting : settings) {
@@ -119,9 +119,9 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
     }
 
     public List<String> lines(String verb) {
-        List<String> lines = new ArrayList<>(List.of(verb + " topic " + topic.topic() + ":"));
+        List<String> lines = new ArrayList<>(List.of(verb + " topic " + topic.name() + ":"));
         if (addsPartitions()) {
-            lines.add("  partitions: " + topic.partitionMetadata().size() + " -> " + partitions);
+            lines.add("  partitions: " + topic.partitionCount() + " -> " + partitions);
         }
         settings.forEach(setting -> lines.add("  " + setting.key() + ": " + setting.text(setting.from(), Cells.NONE)
                 + " -> " + setting.text(setting.to(), "the brokers' default")));
@@ -130,7 +130,7 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
     }
 
     public Map<String, Object> document() {
-        return Document.of("oldPartitions", topic.partitionMetadata().size())
+        return Document.of("oldPartitions", topic.partitionCount())
                 .with("newPartitions", partitions)
                 .with(
                         "settings",

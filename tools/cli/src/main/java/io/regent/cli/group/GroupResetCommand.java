@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -104,13 +103,13 @@ final class GroupResetCommand implements Callable<Integer> {
         }
     }
 
-    private List<PartitionMetadata> partitions(ClusterClient cluster, Optional<GroupReport> group) {
+    private List<TopicPartition> partitions(ClusterClient cluster, Optional<GroupReport> group) {
         if (!topics.isEmpty()) {
-            return Selection.resolve(topics, cluster);
+            return List.copyOf(Selection.resolve(topics, cluster).keySet());
         }
-        List<PartitionMetadata> consumed = group.orElseThrow().topics().stream()
+        List<TopicPartition> consumed = group.orElseThrow().topics().stream()
                 .flatMap(topic -> cluster.findTopic(topic).stream())
-                .flatMap(topic -> topic.partitionMetadata().stream())
+                .flatMap(topic -> topic.partitionIds())
                 .toList();
         if (consumed.isEmpty()) {
             throw new CommandFailure("group " + name + " has no offsets; name a topic with --topic");

@@ -156,9 +156,9 @@ public final class ConsumeCommand implements Runnable {
         RecordOutput out = output.get();
         CountDownLatch ended = new CountDownLatch(1);
         try (ClusterClient cluster = options.connect(Objects.requireNonNullElse(timeout, RequestTimeout.DEFAULT))) {
-            List<TopicPartition> wanted = Selection.resolve(List.of(new Selection(topic, partitions)), cluster).stream()
-                    .map(partition -> partition.topicPartition)
-                    .toList();
+            List<TopicPartition> wanted =
+                    List.copyOf(Selection.resolve(List.of(new Selection(topic, partitions)), cluster)
+                            .keySet());
             Consumer<byte[], byte[]> consumer = newConsumer(cluster, start);
             try (CleanUp onSignal = new CleanUp("consume-commit", () -> stop(out, ended))) {
                 try {

@@ -13,6 +13,7 @@ import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.connect.Destination;
 import io.regent.admin.health.ClusterHealth;
 import io.regent.admin.output.Output;
+import io.regent.broker.metadata.TopicMetadata;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
 import io.regent.local.process.CleanUp;
@@ -37,7 +38,6 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.CompressionType;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -161,7 +161,7 @@ public final class ProduceCommand implements Callable<Integer> {
             if (partition != null) {
                 ClusterClient.requirePartition(metadata, partition);
             }
-            parser = withinTopic(format, metadata.partitionMetadata().size());
+            parser = withinTopic(format, metadata.partitionCount());
             destination = cluster.destination();
             producer = newProducer(cluster);
         }

@@ -1,12 +1,15 @@
 package io.regent.cli.replicas;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.health.UncleanLoss;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.admin.topics.Selection;
+import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.ExecuteOption;
 import io.regent.cli.client.PartitionChanges;
@@ -21,11 +24,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
-import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -72,11 +73,7 @@ public final class ElectCommand implements Callable<Integer> {
             throw new CommandFailure("an unclean election loses records, so name its partitions, such as orders:0,2");
         }
         try (ClusterClient cluster = options.connect(timeout.get())) {
-            List<PartitionMetadata> partitions = topics.isEmpty()
-                    ? cluster.topics().stream()
-                            .flatMap(topic -> topic.partitionMetadata().stream())
-                            .toList()
-                    : Selection.resolve(topics, cluster);
+            var partitions = topics.isEmpty() ? Selection.all(cluster.topics()) : Selection.resolve(topics, cluster);
             if (partitions.isEmpty()) {
                 options.warn("the cluster has no topic that this user may describe");
             }
@@ -84,25 +81,20 @@ public final class ElectCommand implements Callable<Integer> {
         }
     }
 
-    private int electPreferred(ClusterClient cluster, List<PartitionMetadata> partitions) {
-        List<PartitionMetadata> displaced = partitions.stream()
-                .filter(partition -> !hasPreferredLeader(partition))
-                .toList();
+    private int electPreferred(ClusterClient cluster, Map<TopicPartition, PartitionMetadata> partitions) {
+        var displaced = Maps.filterValues(partitions, partition -> !hasPreferredLeader(partition));
         PartitionChanges changes = new PartitionChanges();
-        for (PartitionMetadata partition : displaced) {
-            Integer preferred = partition.replicaIds.getFirst();
-            changes.add(
-                    partition.topicPartition,
-                    true,
-                    ImmutableMap.of("oldLeader", partition.leaderId, NEW_LEADER, preferred));
-            boolean isOffline = partition.offlineReplicaIds.contains(preferred);
-            if (isOffline || !partition.inSyncReplicaIds.contains(preferred)) {
+        displaced.forEach((name, partition) -> {
+            Integer preferred = partition.replicas().getFirst();
+            changes.add(name, true, ImmutableMap.of("oldLeader", partition.leaderId(), NEW_LEADER, preferred));
+            boolean isOffline = partition.offlineReplicas().contains(preferred);
+            if (isOffline || !partition.isr().contains(preferred)) {
                 changes.fail(
-                        partition.topicPartition,
-                        "the preferred replica of " + partition.topicPartition + ", on broker " + preferred + ", is "
+                        name,
+                        "the preferred replica of " + name + ", on broker " + preferred + ", is "
                                 + (isOffline ? "offline" : "not in sync"));
             }
-        }
+        });
         if (execute.isGiven()) {
             elect(cluster, ElectionType.PREFERRED, changes, ElectCommand::hasPreferredLeader);
         }
@@ -117,44 +109,38 @@ public final class ElectCommand implements Callable<Integer> {
     }
 
     private static boolean hasPreferredLeader(PartitionMetadata partition) {
-        return partition.leaderId.equals(partition.replicaIds.stream().findFirst());
+        return partition.leaderId().equals(partition.replicas().stream().findFirst());
     }
 
-    private int electUnclean(ClusterClient cluster, List<PartitionMetadata> partitions) {
+    private int electUnclean(ClusterClient cluster, Map<TopicPartition, PartitionMetadata> partitions) {
         Map<TopicPartition, UncleanLoss> losses =
                 new LinkedHashMap<>(UncleanLoss.read(cluster, partitions, options::warn));
         PartitionChanges changes = new PartitionChanges();
-        for (PartitionMetadata partition : partitions) {
-            Optional<UncleanLoss> loss = Optional.ofNullable(losses.get(partition.topicPartition));
+        partitions.forEach((name, partition) -> {
+            Optional<UncleanLoss> loss = Optional.ofNullable(losses.get(name));
             changes.add(
-                    partition.topicPartition,
+                    name,
                     loss.isPresent(),
-                    ImmutableMap.<String, Object>builder()
-                            .put("oldLeader", partition.leaderId)
-                            .putAll(facts(loss))
-                            .buildOrThrow());
-            if (partition.leaderId.isEmpty() && loss.isEmpty()) {
+                    Document.of("oldLeader", partition.leaderId()).with(facts(loss)));
+            if (partition.leaderId().isEmpty() && loss.isEmpty()) {
                 changes.fail(
-                        partition.topicPartition,
-                        "no replica of " + partition.topicPartition + " is online; it is stored on "
-                                + Output.brokers(partition.replicaIds));
+                        name,
+                        "no replica of " + name + " is online; it is stored on "
+                                + Output.brokers(partition.replicas()));
             }
-        }
+        });
         if (execute.isGiven()) {
             Map<TopicPartition, Integer> leaders =
-                    elect(cluster, ElectionType.UNCLEAN, changes, partition -> partition.leaderId.isPresent());
+                    elect(cluster, ElectionType.UNCLEAN, changes, PartitionMetadata::hasLeader);
             losses.replaceAll((partition, loss) -> loss.ledBy(leaders.getOrDefault(partition, loss.candidate())));
             losses.forEach((partition, loss) ->
                     facts(Optional.of(loss)).forEach((field, value) -> changes.set(partition, field, value)));
         }
         List<String> warnings = new ArrayList<>(
                 losses.values().stream().map(UncleanLoss::sentence).toList());
-        Set<TopicPartition> planned = changes.planned();
-        List<Integer> missed = partitions.stream()
-                .filter(partition -> planned.contains(partition.topicPartition))
-                .flatMap(partition -> partition.offlineReplicaIds.stream()
-                        .filter(id ->
-                                !losses.get(partition.topicPartition).logEnds().containsKey(id)))
+        List<Integer> missed = changes.planned().stream()
+                .flatMap(name -> partitions.get(name).offlineReplicas().stream()
+                        .filter(id -> !losses.get(name).logEnds().containsKey(id)))
                 .distinct()
                 .sorted()
                 .toList();
@@ -164,14 +150,10 @@ public final class ElectCommand implements Callable<Integer> {
         return changes.print(options, "Unclean election in the partitions without a leader:", warnings);
     }
 
-    private static Map<String, Object> facts(Optional<UncleanLoss> loss) {
-        return ImmutableMap.of(
-                NEW_LEADER,
-                loss.map(UncleanLoss::candidate),
-                "lostFrom",
-                loss.flatMap(UncleanLoss::lostFrom),
-                "lostAtLeast",
-                loss.flatMap(UncleanLoss::lostAtLeast));
+    private static Document facts(Optional<UncleanLoss> loss) {
+        return Document.of(NEW_LEADER, loss.map(UncleanLoss::candidate))
+                .with("lostFrom", loss.flatMap(UncleanLoss::lostFrom))
+                .with("lostAtLeast", loss.flatMap(UncleanLoss::lostAtLeast));
     }
 
     /**
@@ -202,15 +184,13 @@ public final class ElectCommand implements Callable<Integer> {
                 elected.stream().map(TopicPartition::topic).distinct().toList();
         if (!cluster.awaitEverywhere(
                 names,
-                topic -> topic.partitionMetadata().stream()
-                        .filter(partition -> elected.contains(partition.topicPartition))
+                now -> elected.stream()
+                        .flatMap(name -> now.partition(name).stream())
                         .allMatch(isElected))) {
             options.warn("not every broker reports the new leaders after " + Units.duration(timeout.get()));
         }
-        return cluster.contact().metadata(names).topicMetadata().stream()
-                .flatMap(topic -> topic.partitionMetadata().stream())
-                .filter(partition -> partition.leaderId.isPresent())
-                .collect(
-                        Collectors.toMap(partition -> partition.topicPartition, partition -> partition.leaderId.get()));
+        var states = Selection.all(
+                ClusterClient.snapshot(cluster.contact().metadata(names)).topics());
+        return Maps.transformValues(Maps.filterValues(states, PartitionMetadata::hasLeader), PartitionMetadata::leader);
     }
 }

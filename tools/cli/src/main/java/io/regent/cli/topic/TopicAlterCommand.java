@@ -5,6 +5,7 @@ import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.topics.TopicChange;
 import io.regent.admin.topics.TopicSettings;
+import io.regent.broker.metadata.TopicMetadata;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.ExecuteOption;
 import io.regent.cli.client.Outcomes;
@@ -17,13 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -81,7 +80,7 @@ final class TopicAlterCommand implements Callable<Integer> {
                     .toList();
             Outcomes outcomes = new Outcomes("topics");
             for (TopicChange change : changes) {
-                String name = change.topic().topic();
+                String name = change.topic().name();
                 if (change.isEmpty()) {
                     outcomes.add(name, "unchanged", "Topic " + name + " needs no change.", change.document());
                 } else if (execute.isGiven()) {
@@ -107,7 +106,7 @@ final class TopicAlterCommand implements Callable<Integer> {
     }
 
     private TopicChange validated(ClusterClient cluster, TopicMetadata topic, Map<String, Optional<String>> wanted) {
-        Config current = wanted.isEmpty() ? new Config(List.of()) : TopicSettings.read(cluster, topic.topic());
+        Config current = wanted.isEmpty() ? new Config(List.of()) : TopicSettings.read(cluster, topic.name());
         try {
             TopicChange change = TopicChange.of(topic, current, Optional.ofNullable(partitions), wanted);
             send(cluster, change, /* validateOnly= */ true);
@@ -118,7 +117,7 @@ final class TopicAlterCommand implements Callable<Integer> {
     }
 
     private void apply(ClusterClient cluster, TopicChange change, Outcomes outcomes) {
-        String name = change.topic().topic();
+        String name = change.topic().name();
         try {
             send(cluster, change, /* validateOnly= */ false);
         } catch (CommandFailure e) {
@@ -128,11 +127,8 @@ final class TopicAlterCommand implements Callable<Integer> {
                             + cluster.destination().suggest("topic describe " + name));
             return;
         }
-        int old = change.topic().partitionMetadata().size();
-        Predicate<TopicMetadata> isUsable = topic -> topic.partitionMetadata().size() >= change.partitions()
-                && topic.partitionMetadata().stream()
-                        .allMatch(partition -> partition.partition() < old || partition.leaderId.isPresent());
-        if (!change.addsPartitions() || cluster.awaitEverywhere(List.of(name), isUsable)) {
+        int old = change.topic().partitionCount();
+        if (!change.addsPartitions() || cluster.awaitLeaders(name, old, change.partitions())) {
             outcomes.add(name, "altered", change.lines("Altered"), change.document());
         } else {
             outcomes.fail(
@@ -143,7 +139,7 @@ final class TopicAlterCommand implements Callable<Integer> {
     }
 
     private static void send(ClusterClient cluster, TopicChange change, boolean validateOnly) {
-        String name = change.topic().topic();
+        String name = change.topic().name();
         if (!change.settings().isEmpty()) {
             List<AlterConfigOp> operations = change.settings().stream()
                     .map(TopicChange.Setting::operation)

@@ -5,8 +5,9 @@ import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
-import io.regent.admin.topics.TopicReport;
+import io.regent.admin.topics.OffsetReader;
 import io.regent.admin.topics.TopicSettings;
+import io.regent.broker.metadata.TopicMetadata;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.Outcomes;
 import io.regent.cli.client.RequestTimeout;
@@ -19,13 +20,10 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -108,26 +106,23 @@ final class TopicCreateCommand implements Callable<Integer> {
     }
 
     private TopicMetadata awaitUsable(ClusterClient cluster, String name) {
-        if (!cluster.awaitEverywhere(
-                List.of(name),
-                topic -> topic.error() == Errors.NONE
-                        && topic.partitionMetadata().stream().allMatch(partition -> partition.leaderId.isPresent()))) {
+        if (!cluster.awaitLeaders(name, 0, 1)) {
             throw new CommandFailure("topic " + name + " is created, but not all of its partitions have a leader after "
                     + Units.duration(timeout.get()));
         }
         TopicMetadata topic = cluster.topic(name);
         // A leader responds only when it has created its log.
-        var unused = cluster.offsets(List.of(topic), OffsetSpec.latest()).get();
+        var unused = OffsetReader.logs(cluster, List.of(topic));
         return topic;
     }
 
     private static void addCreated(TopicMetadata topic, Outcomes outcomes) {
-        int count = topic.partitionMetadata().size();
-        int factor = TopicReport.replicationFactor(topic);
+        int count = topic.partitionCount();
+        int factor = topic.replicationFactor();
         outcomes.add(
-                topic.topic(),
+                topic.name(),
                 "created",
-                "Created topic " + topic.topic() + ": " + Units.count(count, "partition") + ", replication factor "
+                "Created topic " + topic.name() + ": " + Units.count(count, "partition") + ", replication factor "
                         + factor + ".",
                 ImmutableMap.of("partitions", count, "replicationFactor", factor));
     }

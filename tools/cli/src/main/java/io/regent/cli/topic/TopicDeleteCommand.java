@@ -3,6 +3,7 @@ package io.regent.cli.topic;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.broker.metadata.TopicMetadata;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.Outcomes;
 import io.regent.cli.client.RequestTimeout;
@@ -11,8 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,7 +61,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
             throw new CommandFailure(ClusterClient.unknown(
                     "topic",
                     name,
-                    cluster.topics().stream().map(TopicMetadata::topic).toList(),
+                    cluster.topics().stream().map(TopicMetadata::name).toList(),
                     "see: " + cluster.destination().suggest("topic list")));
         }
         if (topic.filter(TopicMetadata::isInternal).isPresent()) {
@@ -78,7 +77,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
             outcomes.fail(name, e.getMessage());
             return;
         }
-        if (cluster.awaitEverywhere(List.of(name), topic -> topic.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION)) {
+        if (cluster.awaitEverywhere(List.of(name), now -> !now.contains(name))) {
             outcomes.add(name, "deleted", "Deleted topic " + name + ".", Map.of());
         } else {
             outcomes.fail(

@@ -3,19 +3,18 @@ package io.regent.cli.topic;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.Cells;
+import io.regent.admin.topics.OffsetReader;
 import io.regent.admin.topics.TopicReport;
 import io.regent.admin.topics.TopicSettings;
+import io.regent.broker.metadata.TopicMetadata;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,13 +51,10 @@ final class TopicDescribeCommand implements Runnable {
                     .describeConfigs(
                             topics.stream().map(TopicDescribeCommand::resource).toList())
                     .values();
-            var pendingStarts = cluster.offsets(topics, OffsetSpec.earliest());
-            Map<TopicPartition, Long> ends =
-                    cluster.offsets(topics, OffsetSpec.latest()).get();
-            Map<TopicPartition, Long> starts = pendingStarts.get();
+            var logs = OffsetReader.logs(cluster, topics);
             List<TopicReport> reports = topics.stream()
-                    .map(topic -> new TopicReport(
-                            topic, awaitSettings(cluster, topic, settings.get(resource(topic))), starts, ends))
+                    .map(topic ->
+                            new TopicReport(topic, awaitSettings(cluster, topic, settings.get(resource(topic))), logs))
                     .toList();
             options.output()
                     .result(
@@ -72,7 +68,7 @@ final class TopicDescribeCommand implements Runnable {
     }
 
     private static ConfigResource resource(TopicMetadata topic) {
-        return TopicSettings.resource(topic.topic());
+        return TopicSettings.resource(topic.name());
     }
 
     /**
@@ -80,7 +76,7 @@ final class TopicDescribeCommand implements Runnable {
      */
     private Optional<Config> awaitSettings(ClusterClient cluster, TopicMetadata topic, KafkaFuture<Config> settings) {
         try {
-            return Optional.of(cluster.await(settings, "read the settings of topic " + topic.topic()));
+            return Optional.of(cluster.await(settings, "read the settings of topic " + topic.name()));
         } catch (CommandFailure e) {
 
             options.warn(e.getMessage());

@@ -3,13 +3,12 @@ package io.regent.cli.topic;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.TextTable;
-import io.regent.admin.topics.TopicReport;
+import io.regent.broker.metadata.TopicMetadata;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,15 +34,12 @@ final class TopicListCommand implements Runnable {
             List<Map<String, Object>> documents = new ArrayList<>();
             for (TopicMetadata topic : cluster.topics()) {
                 if (internal || !topic.isInternal()) {
-                    int partitions = topic.partitionMetadata().size();
-                    table.row(
-                            topic.topic(),
-                            Integer.toString(partitions),
-                            Integer.toString(TopicReport.replicationFactor(topic)));
-                    documents.add(Document.of("name", topic.topic())
+                    int partitions = topic.partitionCount();
+                    table.row(topic.name(), Integer.toString(partitions), Integer.toString(topic.replicationFactor()));
+                    documents.add(Document.of("name", topic.name())
                             .with("internal", topic.isInternal())
                             .with("partitions", partitions)
-                            .with("replicationFactor", TopicReport.replicationFactor(topic)));
+                            .with("replicationFactor", topic.replicationFactor()));
                 }
             }
             options.output().result(table.lines(), Map.of("topics", documents));

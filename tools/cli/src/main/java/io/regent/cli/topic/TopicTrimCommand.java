@@ -21,7 +21,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,7 +61,7 @@ final class TopicTrimCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (ClusterClient cluster = options.connect(timeout.get())) {
-            List<PartitionMetadata> partitions = Selection.resolve(topics, cluster);
+            var partitions = List.copyOf(Selection.resolve(topics, cluster).keySet());
             topics.forEach(selection -> requireTrimmable(cluster, selection.topic()));
             LogRanges logs = LogRanges.read(cluster, partitions);
             Map<TopicPartition, Long> targets = before.reachedIn(logs, Instant.now());

@@ -309,11 +309,13 @@ class OperatorCommandsTest {
         create("lossy", Map.of("min.insync.replicas", "1"), List.of(List.of(2, 3)));
         regent.produce("a\nb\n", "lossy").exitsWith(0);
         cluster.stop(3);
+        awaitSameTopic("lossy", "underReplicated");
         regent.produce("c\nd\ne\n", "lossy").exitsWith(0);
         out("group reset witnesses -t lossy --to 4 --execute");
         cluster.stop(2);
         awaitEverywhere("replicas elect --unclean lossy --json", "no replica of lossy-0 is online");
         assertThat(refusal("topic trim lossy --before end")).contains("lossy-0 has no leader");
+        awaitSameTopic("lossy", "leaderless");
         cluster.start(3);
 
         awaitEverywhere(
@@ -433,6 +435,54 @@ class OperatorCommandsTest {
                     assertThat(page("/metrics"))
                             .containsPattern("kafka_consumergroup_lag\\{consumergroup=\"ahead\".* -95");
                 });
+    }
+
+    @Test
+    void commandsAndPageAgreeOnATopicsSizeOffsetsAndHealth() throws Exception {
+        create("measured", Map.of("min.insync.replicas", "1"), List.of(List.of(3)));
+        regent.produce("a\nb\nc\n", "measured").exitsWith(0);
+        out("topic trim measured --before 1 --execute");
+
+        assertThat(values("startOffset", "topic describe measured")).containsExactly("1");
+        assertThat(values("endOffset", "topic describe measured")).containsExactly("3");
+        awaitSameTopic("measured", "none");
+        JsonNode plan =
+                cluster.run("replicas plan --drain 3 --topics measured --json").json();
+        assertThat(plan.get("moves").asInt()).as(plan.toString()).isEqualTo(1);
+        await().atMost(CommandCluster.TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(topicPage("measured").get("bytes").asLong())
+                                .isPositive()
+                                .isEqualTo(plan.get("bytes").asLong()));
+        // Its only replica would delay the shutdown of broker 3 in another test.
+        cluster.admin().deleteTopics(List.of("measured")).all().get();
+    }
+
+    /** @param trouble the list of {@code health} that must have the topic's only partition */
+    private static void awaitSameTopic(String topic, String trouble) {
+        await().atMost(CommandCluster.TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> {
+                    JsonNode page = topicPage(topic);
+                    JsonNode described = regent.run("topic describe --json " + topic)
+                            .exitsWith(0)
+                            .json();
+                    for (String field :
+                            List.of("replicationFactor", "leader", "replicas", "isr", "startOffset", "endOffset")) {
+                        assertThat(page.findValue(field)).as(field).isNotNull().isEqualTo(described.findValue(field));
+                    }
+                    JsonNode health = regent.run("health --json").json().path("partitions");
+                    for (String list : List.of("leaderless", "underReplicated")) {
+                        assertThat(health.path(list).toString().contains(topic))
+                                .as(list)
+                                .isEqualTo(page.get(list).asInt() == 1)
+                                .isEqualTo(list.equals(trouble));
+                    }
+                });
+    }
+
+    private static JsonNode topicPage(String topic) throws IOException {
+        return new ObjectMapper().readTree(page("/cluster/topic?name=" + topic));
     }
 
     private static String page(String path) throws IOException {

@@ -8,8 +8,12 @@ import com.google.common.base.Splitter;
 import io.regent.admin.health.ClusterHealth;
 import io.regent.admin.health.DiskFailure;
 import io.regent.admin.health.HealthReports;
+import io.regent.admin.health.Overview.Row;
 import io.regent.admin.health.PartitionHealth;
+import io.regent.admin.reading.Disks;
 import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.records.Clients;
 import io.regent.testing.TestPorts;
@@ -20,6 +24,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,8 +33,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,8 +122,7 @@ class HealthTest {
         List<PartitionMetadata> partitions =
                 List.of(inSync(0, 3, 1), inSync(1, 1, 3), inSync(2, 1, 2, 3), inSync(3, 1, 2));
 
-        PartitionHealth health = PartitionHealth.of(
-                partitions, new PartitionHealth.Serving(Set.of(1, 2), Set.of()), partition -> Optional.of(2), Map.of());
+        PartitionHealth health = judge(partitions, 2, Set.of(), Set.of());
 
         assertThat(health.leaderless()).containsExactly(new TopicPartition("t", 0));
         assertThat(health.underMinIsr()).containsExactly(new TopicPartition("t", 1));
@@ -125,11 +131,7 @@ class HealthTest {
 
     @Test
     void aFullIsrBelowTheMinimumRefusesWritesOnlyAtALeaderThatDoesNotCapIt() {
-        PartitionHealth health = PartitionHealth.of(
-                List.of(inSync(0, 1), inSync(1, 2), inSync(2, 2, 1)),
-                new PartitionHealth.Serving(Set.of(1, 2), Set.of(2)),
-                partition -> Optional.of(2),
-                Map.of());
+        PartitionHealth health = judge(List.of(inSync(0, 1), inSync(1, 2), inSync(2, 2, 1)), 2, Set.of(2), Set.of());
 
         assertThat(health.underMinIsr()).containsExactly(new TopicPartition("t", 1));
         assertThat(health.warnings()).isEmpty();
@@ -137,11 +139,8 @@ class HealthTest {
 
     @Test
     void aReplicaThatIsBeingAddedIsMissingOnlyIfItIsOffline() {
-        PartitionHealth health = PartitionHealth.of(
-                List.of(lackingSecond(0), lackingSecond(1, 2), lackingSecond(2)),
-                new PartitionHealth.Serving(Set.of(1, 2), Set.of()),
-                partition -> Optional.of(1),
-                Map.of(new TopicPartition("t", 0), List.of(2), new TopicPartition("t", 1), List.of(2)));
+        PartitionHealth health =
+                judge(List.of(lackingSecond(0), lackingSecond(1, 2), lackingSecond(2)), 1, Set.of(), Set.of(0, 1));
 
         assertThat(health.underReplicated())
                 .extracting(TopicPartition::partition)
@@ -165,14 +164,35 @@ class HealthTest {
     }
 
     private static ClusterHealth withDirectories(Map<String, Errors> ofSecond, PartitionMetadata partition) {
+        var directories = ofSecond.entrySet().stream()
+                .map(each ->
+                        new Disks.Directory(each.getKey(), each.getValue(), OptionalLong.empty(), Optional.empty()))
+                .toList();
         return new ClusterHealth(
                 Optional.of(1),
                 List.of(1, 2),
                 new TreeSet<>(),
                 new TreeMap<>(),
-                DiskFailure.of(2, ofSecond, List.of(partition)).stream().toList(),
+                DiskFailure.of(2, directories, List.of(partition)).stream().toList(),
                 new PartitionHealth(1, List.of(), List.of(), List.of(), List.of()),
                 reports());
+    }
+
+    /** Brokers 1 and 2 serve, and a reassignment adds broker 2 to the partitions in {@code growing}. */
+    private static PartitionHealth judge(
+            List<PartitionMetadata> partitions, int minIsr, Set<Integer> uncapped, Set<Integer> growing) {
+        var response = new MetadataResponseData();
+        List.of(1, 2).forEach(id -> response.brokers().add(new MetadataResponseBroker().setNodeId(id)));
+        MetadataSnapshot now = MetadataSnapshot.of(response, "PLAINTEXT");
+        return PartitionHealth.of(partitions.stream()
+                .map(state -> Row.of(
+                        now,
+                        "t",
+                        state,
+                        OptionalInt.of(minIsr),
+                        uncapped.contains(state.leader()),
+                        id -> id == 2 && growing.contains(state.partition())))
+                .toList());
     }
 
     private static HealthReports reports(HealthReport... reports) {
@@ -205,26 +225,12 @@ class HealthTest {
 
     /** A partition on brokers 1 and 2, of which only the first is in sync. */
     private static PartitionMetadata lackingSecond(int number, Integer... offline) {
-        return new PartitionMetadata(
-                Errors.NONE,
-                new TopicPartition("t", number),
-                Optional.of(1),
-                Optional.of(0),
-                List.of(1, 2),
-                List.of(1),
-                List.of(offline));
+        return new PartitionMetadata(number, 1, 0, 0, List.of(1, 2), List.of(1), List.of(offline));
     }
 
     /** A partition whose first replica leads, and whose ISR has all replicas. */
     private static PartitionMetadata inSync(int number, Integer... replicas) {
-        return new PartitionMetadata(
-                Errors.NONE,
-                new TopicPartition("t", number),
-                Optional.of(replicas[0]),
-                Optional.of(0),
-                List.of(replicas),
-                List.of(replicas),
-                List.of());
+        return new PartitionMetadata(number, replicas[0], 0, 0, List.of(replicas), List.of(replicas), List.of());
     }
 
     @Test

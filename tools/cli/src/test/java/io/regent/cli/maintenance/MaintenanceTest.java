@@ -206,7 +206,7 @@ class MaintenanceTest {
                 operated.image().edit().setKnownBrokers(KnownBrokers.NONE).image();
 
         assertThat(operated.withMinIsr(image).image().knownBrokers().minIsr(2)).isEqualTo(2);
-        assertThat(operated.disks(image).values().get(3).logBytes()).containsKey(new PartitionId("single", 0));
+        assertThat(operated.disks(image).values().get(3).sizes()).containsKey(new PartitionId("single", 0));
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.regent.admin.health.Overview;
 import io.regent.admin.health.TopicHealth;
 import io.regent.admin.output.Document;
 import io.regent.admin.reading.ClusterReadings;
+import io.regent.admin.reading.Disks;
 import io.regent.admin.reading.Logs;
 import io.regent.admin.reading.Reading;
 import io.regent.broker.cluster.insight.BrokerInsight;
@@ -131,9 +132,9 @@ public final class TopicsJson {
 
     private static Document row(TopicHealth health, Logs.OfTopic logs) {
         return Document.of("name", health.topic().name())
-                .with("internal", health.isInternal())
+                .with("internal", health.topic().isInternal())
                 .with("partitions", health.topic().partitionCount())
-                .with("replicationFactor", health.replicationFactor())
+                .with("replicationFactor", health.topic().replicationFactor())
                 .with("condition", health.condition().text())
                 .with("leaderless", health.leaderless())
                 .with("belowMinIsr", health.belowMinIsr())
@@ -158,11 +159,11 @@ public final class TopicsJson {
                 .with("endOffset", log.end());
     }
 
-    private static Document directory(Logs.Directory directory) {
+    private static Document directory(Disks.Directory directory) {
         return Document.of("path", directory.path())
                 .with("bytes", directory.bytes())
-                .with("totalBytes", directory.totalBytes())
-                .with("usableBytes", directory.usableBytes())
-                .with("error", directory.error());
+                .with("totalBytes", directory.volume().map(volume -> volume.totalBytes()))
+                .with("usableBytes", directory.volume().map(volume -> volume.usableBytes()))
+                .with("error", directory.problem());
     }
 }

@@ -4,29 +4,37 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.primitives.Longs;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
+import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.Cells;
 import io.regent.admin.output.Document;
 import io.regent.broker.metadata.TopicMetadata;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
 
 /**
- * How {@code topic alter} changes one topic, and what follows from that. Pure.
+ * How {@code topic alter} changes one topic, and what follows from that. Immutable.
  *
  * @param partitions the number of partitions afterwards
  * @param settings only those that change
+ * @param defaults of the settings that are removed
+ * @param loss empty if the topic keeps all that it has kept
  */
-public record TopicChange(TopicMetadata topic, int partitions, List<Setting> settings) {
-    private static final Set<String> RETENTION =
-            Set.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG);
-
+public record TopicChange(
+        TopicMetadata topic,
+        int partitions,
+        List<Setting> settings,
+        TopicDefaults defaults,
+        Optional<RetentionLoss> loss) {
     /**
      * @param from the value in force; empty if the brokers report none
      * @param to empty if the topic returns to the brokers' default
@@ -38,12 +46,6 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
                     to.isPresent() ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE);
         }
 
-        private boolean mayDeleteRecords() {
-            return RETENTION.contains(key)
-                    ? limit(to).orElse(0L) < limit(from).orElse(Long.MAX_VALUE)
-                    : key.equals(TopicConfig.CLEANUP_POLICY_CONFIG) && !to.equals(from);
-        }
-
         private String text(Optional<String> value, String otherwise) {
             return value.map(known -> TopicSettings.readable(new ConfigEntry(key, known)))
                     .orElse(otherwise);
@@ -51,8 +53,11 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
     }
 
     /** @throws CommandFailure if the topic cannot have so many partitions, or a setting to remove is unknown */
-    public static TopicChange of(
-            TopicMetadata topic, Config current, Optional<Integer> partitions, Map<String, Optional<String>> wanted) {
+    public static TopicChange plan(
+            ClusterClient cluster,
+            TopicMetadata topic,
+            Optional<Integer> partitions,
+            Map<String, Optional<String>> wanted) {
         int count = topic.partitionCount();
         int newCount = partitions.orElse(count);
         if (newCount < count) {
@@ -63,6 +68,19 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
             throw new CommandFailure(topic.name()
                     + " is an internal topic; with more partitions, the brokers would not find what it stores");
         }
+        Config current = wanted.isEmpty() ? new Config(List.of()) : TopicSettings.read(cluster, topic.name());
+        List<Setting> settings = differences(topic, current, wanted);
+        List<String> removed = settings.stream()
+                .filter(setting -> setting.to().isEmpty())
+                .map(Setting::key)
+                .toList();
+        TopicDefaults defaults = TopicDefaults.read(cluster, topic, removed);
+        return new TopicChange(
+                topic, newCount, settings, defaults, worstLoss(cluster, topic, current, settings, defaults));
+    }
+
+    private static List<Setting> differences(
+            TopicMetadata topic, Config current, Map<String, Optional<String>> wanted) {
         List<Setting> settings = new ArrayList<>();
         wanted.forEach((key, value) -> {
             Optional<ConfigEntry> entry = Optional.ofNullable(current.get(key));
@@ -75,12 +93,28 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
                 settings.add(new Setting(key, entry.map(ConfigEntry::value), value));
             }
         });
-        return new TopicChange(topic, newCount, settings);
+        return settings;
     }
 
-    /** A negative number stands for no limit. */
-    private static Optional<Long> limit(Optional<String> value) {
-        return value.map(String::strip).map(Longs::tryParse).map(number -> number < 0 ? Long.MAX_VALUE : number);
+    /** Each broker applies its own defaults, so the one that keeps least decides. */
+    private static Optional<RetentionLoss> worstLoss(
+            ClusterClient cluster,
+            TopicMetadata topic,
+            Config current,
+            List<Setting> settings,
+            TopicDefaults defaults) {
+        if (defaults.failure().isPresent()
+                && settings.stream()
+                        .anyMatch(setting -> setting.to().isEmpty() && RetentionLoss.KEYS.contains(setting.key()))) {
+            return defaults.failure().map(RetentionLoss::unknown);
+        }
+        return defaults.variants().stream()
+                .flatMap(inherited -> {
+                    Map<String, String> changed = new HashMap<>(inherited);
+                    settings.forEach(setting -> setting.to().ifPresent(value -> changed.put(setting.key(), value)));
+                    return RetentionLoss.estimate(cluster, topic, current, changed).stream();
+                })
+                .max(Comparator.comparingLong(each -> each.records().orElse(Long.MAX_VALUE)));
     }
 
     public boolean addsPartitions() {
@@ -101,17 +135,25 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
                 .mapToInt(partition -> partition.isr().size())
                 .min()
                 .orElse(0);
+        loss.map(RetentionLoss::text).ifPresent(warnings::add);
+        if (loss.isPresent() && topic.isInternal()) {
+            warnings.add(topic.name()
+                    + " is an internal topic, whose old records are still in use; if retention deletes them, "
+                    + (topic.name().equals(Topic.GROUP_METADATA_TOPIC_NAME)
+                            ? "groups lose their committed offsets, and skip or repeat records"
+                            : "coordinators lose their state, and transactions may hang")
+                    + "; its cleanup.policy should be compact");
+        }
         for (Setting setting : settings) {
-            if (setting.mayDeleteRecords()) {
-                warnings.add("the new " + setting.key() + " may delete records that the old one kept");
-            }
+            List<String> values =
+                    setting.to().map(String::strip).map(List::of).orElseGet(() -> defaults.valuesOf(setting.key()));
             if (setting.key().equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
-                    && limit(setting.to()).orElse(0L) > fewestInSync) {
+                    && values.stream().map(Longs::tryParse).anyMatch(least -> least != null && least > fewestInSync)) {
                 warnings.add("a partition has only " + Units.count(fewestInSync, "replica")
                         + " in sync, and may refuse writes with acks=all");
             }
             if (setting.key().equals(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)
-                    && setting.to().filter(Boolean::parseBoolean).isPresent()) {
+                    && values.stream().anyMatch(Boolean::parseBoolean)) {
                 warnings.add("a partition without a leader may elect a replica that lacks acknowledged records");
             }
         }
@@ -124,7 +166,7 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
             lines.add("  partitions: " + topic.partitionCount() + " -> " + partitions);
         }
         settings.forEach(setting -> lines.add("  " + setting.key() + ": " + setting.text(setting.from(), Cells.NONE)
-                + " -> " + setting.text(setting.to(), "the brokers' default")));
+                + " -> " + setting.text(setting.to(), defaults.text(setting.key()))));
         warnings().forEach(warning -> lines.add("  warning: " + warning));
         return lines;
     }
@@ -137,8 +179,14 @@ public record TopicChange(TopicMetadata topic, int partitions, List<Setting> set
                         settings.stream()
                                 .collect(ImmutableMap.toImmutableMap(
                                         Setting::key,
-                                        setting ->
-                                                ImmutableMap.of("oldValue", setting.from(), "newValue", setting.to()))))
+                                        setting -> ImmutableMap.of(
+                                                "oldValue",
+                                                setting.from(),
+                                                "newValue",
+                                                setting.to(),
+                                                "defaults",
+                                                defaults.valuesOf(setting.key())))))
+                .with("recordsAtRisk", loss.map(RetentionLoss::records).orElse(OptionalLong.of(0)))
                 .with("warnings", warnings());
     }
 }

@@ -1,6 +1,7 @@
 package io.regent.cli.client;
 
 import com.google.common.primitives.Ints;
+import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
 import io.regent.common.Printable;
 import java.util.List;
@@ -15,7 +16,7 @@ public final class BrokerIds {
     @Parameters(
             paramLabel = "IDS",
             arity = "1..*",
-            split = "\\s*,\\s*|\\s+",
+            split = CommaList.SEPARATOR + "|\\s+",
             splitSynopsisLabel = ",",
             converter = Converter.class,
             hideParamSyntax = true,

@@ -1,11 +1,11 @@
 package io.regent.cli.common;
 
+import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
 import io.regent.common.Printable;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,11 +21,8 @@ public final class UnitOptions {
     public static final String MILLISECONDS_HELP = " Takes a unit, as in 500ms or 2s; a bare number is milliseconds.";
 
     private static final Pattern SIZE = Pattern.compile("(\\d+(?:\\.\\d+)?) *(?:([kmgtp])(i?))?b?");
-    private static final Pattern DURATION_PART = Pattern.compile(" *(\\d+(?:\\.\\d+)?) *(ms|s|min|m|h|d)");
     private static final Pattern BARE_NUMBER = Pattern.compile("\\+?(\\d+(?:\\.\\d+)?)");
     private static final String PREFIXES = "kmgtp";
-    private static final Map<String, Long> MILLISECONDS =
-            Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "min", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
     private UnitOptions() {}
 
@@ -85,7 +82,9 @@ public final class UnitOptions {
 
     private static long bytesOf(String typed, String text, String expected, String least) {
         Matcher size = SIZE.matcher(typed);
-        // Without a unit, 1.000 may mean a thousand.
+        if (typed.matches("\\d{1,3}(,\\d{3} *[a-z]*|\\.\\d{3})")) {
+            throw invalid(text, "may have a decimal mark or a separator of thousands; write " + expected);
+        }
         if (!size.matches() || (size.group(2) == null && size.group(1).contains("."))) {
             throw invalid(text, "is not " + expected);
         }
@@ -99,22 +98,9 @@ public final class UnitOptions {
         return bytes;
     }
 
-    /** @throws TypeConversionException unless this is 0, or one or more numbers with a unit each */
+    /** @throws TypeConversionException unless this is 0, numbers with an unambiguous unit each, or ISO 8601's form */
     public static Duration parseDuration(String text) {
-        String typed = normalized(text);
-        if (typed.equals("0")) {
-            return Duration.ZERO;
-        }
-        Matcher part = DURATION_PART.matcher(typed);
-        BigDecimal ms = BigDecimal.ZERO;
-        do {
-            if (!part.lookingAt()) {
-                throw invalid(text, "is not a duration with a unit, such as 500ms, 30s, 5m or 1h30m");
-            }
-            ms = ms.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(MILLISECONDS.get(part.group(2)))));
-        } while (part.region(part.end(), typed.length()).regionStart() < typed.length());
-        // Callers count deadlines in nanoseconds.
-        return Duration.ofNanos(whole(ms.movePointRight(6), text));
+        return Durations.parse(text);
     }
 
     private static Duration parseDuration(String text, String defaultUnit) {
@@ -122,31 +108,32 @@ public final class UnitOptions {
         return parseDuration(bare.matches() ? bare.group(1) + defaultUnit : text);
     }
 
-    private static String normalized(String text) {
+    static String normalized(String text) {
         return text.replaceAll("\\h", " ").strip().toLowerCase(Locale.ROOT);
     }
 
-    private static long whole(BigDecimal number, String text) {
+    static long whole(BigDecimal number, String text) {
         if (number.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
             throw invalid(text, "is too large");
         }
         return number.longValue();
     }
 
-    private static TypeConversionException invalid(String text, String reason) {
+    public static TypeConversionException invalid(String text, String reason) {
         return new TypeConversionException("'" + Printable.of(text) + "' " + reason);
     }
 
-    /** Brokers take the times and sizes in settings only as plain numbers. */
+    /** The value of a setting as brokers take it: times and sizes as plain numbers, and lists without brackets. */
     public static String withoutUnit(String key, String value) {
+        boolean hasUnit = normalized(value).matches("(pt?)?\\d.*\\p{Alpha}");
         try {
-            if (value.matches("\\d.*\\p{Alpha}") && key.endsWith(".ms")) {
+            if (hasUnit && key.endsWith(".ms")) {
                 return Long.toString(parseDuration(value).toMillis());
             }
-            if (value.matches("\\d.*\\p{Alpha}") && key.endsWith(".bytes")) {
+            if (hasUnit && key.endsWith(".bytes")) {
                 return Long.toString(parseSize(value));
             }
-            return value;
+            return CommaList.isBracketed(value) ? String.join(",", CommaList.parse(value)) : value;
         } catch (TypeConversionException e) {
             throw new CommandFailure("--config " + key + ": " + e.getMessage(), e);
         }

@@ -1,6 +1,7 @@
 package io.regent.cli.records;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Home;
 import io.regent.admin.common.Shell;
@@ -99,7 +100,8 @@ public final class ConsumeCommand implements Runnable {
     @Option(
             names = {"-p", "--partition"},
             paramLabel = "N",
-            split = ",",
+            split = CommaList.SEPARATOR,
+            splitSynopsisLabel = ",",
             description = "Read only these partitions.")
     private List<Integer> partitions = new ArrayList<>();
 

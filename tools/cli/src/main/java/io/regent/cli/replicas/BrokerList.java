@@ -1,8 +1,8 @@
 package io.regent.cli.replicas;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
+import io.regent.admin.common.CommaList;
 import io.regent.admin.output.Output;
 import io.regent.admin.replicas.Reassignment;
 import io.regent.common.Printable;
@@ -32,8 +32,10 @@ record BrokerList(SortedMap<Integer, Optional<String>> racks) {
         @Override
         public BrokerList convert(String text) {
             SortedMap<Integer, Optional<String>> racks = new TreeMap<>();
-            for (String entry :
-                    Splitter.on(',').trimResults().omitEmptyStrings().split(text)) {
+            for (String entry : CommaList.parse(text)) {
+                if (entry.isEmpty()) {
+                    continue;
+                }
                 Matcher broker = BROKER.matcher(entry);
                 Integer id = broker.matches() ? Ints.tryParse(broker.group(1)) : null;
                 // Blanks in place of commas would make "1:a 2:b" one broker in the rack "a 2:b".

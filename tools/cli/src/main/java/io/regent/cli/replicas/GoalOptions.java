@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
+import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.output.Output;
 import io.regent.cli.client.BrokerIds;
@@ -30,7 +31,7 @@ final class GoalOptions {
     @Option(
             names = "--drain",
             paramLabel = "IDS",
-            split = "\\s*,\\s*",
+            split = CommaList.SEPARATOR,
             splitSynopsisLabel = ",",
             converter = BrokerIds.Converter.class,
             hideParamSyntax = true,
@@ -65,7 +66,7 @@ final class GoalOptions {
     @Option(
             names = "--replace",
             paramLabel = "OLD:NEW",
-            split = "\\s*,\\s*",
+            split = CommaList.SEPARATOR,
             splitSynopsisLabel = ",",
             hideParamSyntax = true,
             description =

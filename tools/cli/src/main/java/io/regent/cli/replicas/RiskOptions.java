@@ -1,6 +1,7 @@
 package io.regent.cli.replicas;
 
 import com.google.common.collect.Sets;
+import io.regent.admin.common.CommaList;
 import io.regent.admin.output.JsonValues;
 import io.regent.common.Printable;
 import io.regent.metadata.PlanHead;
@@ -19,7 +20,7 @@ final class RiskOptions {
     @Option(
             names = "--accept",
             paramLabel = "RISKS",
-            split = "\\s*,\\s*",
+            split = CommaList.SEPARATOR,
             splitSynopsisLabel = ",",
             hideParamSyntax = true,
             converter = Converter.class,

@@ -1,5 +1,6 @@
 package io.regent.cli.topic;
 
+import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
@@ -20,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import picocli.CommandLine.Command;
@@ -54,7 +54,8 @@ final class TopicAlterCommand implements Callable<Integer> {
     @Option(
             names = "--delete-config",
             paramLabel = "KEY",
-            split = ",",
+            split = CommaList.SEPARATOR,
+            splitSynopsisLabel = ",",
             description = "Settings that return to the brokers' default.")
     private List<String> removed = new ArrayList<>();
 
@@ -106,9 +107,8 @@ final class TopicAlterCommand implements Callable<Integer> {
     }
 
     private TopicChange validated(ClusterClient cluster, TopicMetadata topic, Map<String, Optional<String>> wanted) {
-        Config current = wanted.isEmpty() ? new Config(List.of()) : TopicSettings.read(cluster, topic.name());
         try {
-            TopicChange change = TopicChange.of(topic, current, Optional.ofNullable(partitions), wanted);
+            TopicChange change = TopicChange.plan(cluster, topic, Optional.ofNullable(partitions), wanted);
             send(cluster, change, /* validateOnly= */ true);
             return change;
         } catch (CommandFailure e) {

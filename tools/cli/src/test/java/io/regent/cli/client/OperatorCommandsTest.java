@@ -78,7 +78,10 @@ class OperatorCommandsTest {
     static void start() throws Exception {
         cluster = new CommandCluster(directory, 3, "", Map.of(1, Map.of("regent.admin.listener", PAGE)));
         regent = Clients.of(cluster);
-        create(Topic.GROUP_METADATA_TOPIC_NAME, Map.of(), Collections.nCopies(OFFSETS_PARTITIONS, List.of(1)));
+        create(
+                Topic.GROUP_METADATA_TOPIC_NAME,
+                Map.of("cleanup.policy", "compact"),
+                Collections.nCopies(OFFSETS_PARTITIONS, List.of(1)));
     }
 
     @AfterAll
@@ -233,6 +236,31 @@ class OperatorCommandsTest {
                         .doesNotContain("77777"));
         assertThat(refusal("topic alter altered -p 1")).contains("none can be removed");
         assertThat(refusal("topic alter __consumer_offsets -p 99")).contains("internal topic");
+    }
+
+    @Test
+    void aLoweredRetentionSaysHowManyRecordsWouldGo() throws Exception {
+        createHourly("kept");
+        regent.produce("new\n", "kept -p 0").exitsWith(0);
+
+        assertThat(out("topic alter kept -c retention.ms=2w")).contains("up to 5 of 6 records (those older than 14 d)");
+        assertThat(out("topic alter kept --delete-config retention.ms"))
+                .contains("-1 -> the brokers' default, 604800000 (7 d)", "up to 5 of 6 records");
+        // Each record takes about 72 bytes.
+        assertThat(values("recordsAtRisk", "topic alter kept -c retention.bytes=180"))
+                .containsExactly("4");
+        assertThat(out("topic alter kept -c cleanup.policy=[compact,delete]"))
+                .contains("delete -> compact,delete", "up to 6 of 6 records", "same key");
+        assertThat(out("topic alter kept -c segment.ms=1d")).doesNotContain("warning");
+        assertThat(refusal("topic alter kept -c retention.ms=6M --execute")).contains("months or minutes");
+        assertThat(refusal("topic create brief -c retention.ms=6M")).contains("months or minutes");
+    }
+
+    @Test
+    void retentionOnTheOffsetsTopicWarnsOfLostCommitsOnlyIfItsPolicyDeletes() {
+        assertThat(out("topic alter __consumer_offsets -c cleanup.policy=delete"))
+                .contains("older than 7 d", "groups lose their committed offsets");
+        assertThat(out("topic alter __consumer_offsets -c retention.ms=1d")).doesNotContain("warning");
     }
 
     @Test

@@ -40,7 +40,39 @@ class UnitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "30", "-1s", "5m3", "soon", "999999999d"})
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "retention.ms | 2w | 1209600000",
+                "retention.ms | PT2H | 7200000",
+                "retention.ms | P1DT6M | 86760000",
+                "retention.ms | 1H30M | 5400000",
+                "retention.ms | 2 days | 172800000",
+                "retention.ms | -1 | -1",
+                "retention.bytes | 6M | 6000000",
+                "cleanup.policy | [compact, delete] | compact,delete",
+                "listeners | [::1]:1,[::2] | [::1]:1,[::2]"
+            })
+    void aSettingTakesWhatPeopleType(String key, String typed, String stored) {
+        assertThat(UnitOptions.withoutUnit(key, typed)).isEqualTo(stored);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "6M,months or minutes",
+        "6 M,months or minutes",
+        "1M15d,months or minutes",
+        "P6M,28 to 31",
+        "1y,365 or 366"
+    })
+    void anAmbiguousDurationIsRefusedWithItsReadingsInSettingsAndOptions(String text, String readings) {
+        assertThatThrownBy(() -> UnitOptions.withoutUnit("retention.ms", text)).hasMessageContaining(readings);
+        assertThatThrownBy(() -> new UnitOptions.SecondsConverter().convert(text))
+                .hasMessageContaining(readings);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "P", "PT", "30", "-1s", "5m3", "soon", "999999999d"})
     void aDurationWithoutUnitOrBoundIsRefused(String text) {
         assertThatThrownBy(() -> UnitOptions.parseDuration(text)).isInstanceOf(TypeConversionException.class);
     }

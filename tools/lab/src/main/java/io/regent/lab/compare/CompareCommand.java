@@ -2,6 +2,7 @@ package io.regent.lab.compare;
 
 import static io.regent.admin.common.CommandFailure.requireWithin;
 
+import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
 import io.regent.lab.bench.ControllerCommand;
 import io.regent.lab.drill.FailoverCommand;
@@ -71,7 +72,8 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--drills",
             paramLabel = "DRILL,...",
             hideParamSyntax = true,
-            split = ",",
+            split = CommaList.SEPARATOR,
+            splitSynopsisLabel = ",",
             description = "Run only these drills: ${COMPLETION-CANDIDATES}.")
     private List<Scenario> drills = List.of(Scenario.values());
 

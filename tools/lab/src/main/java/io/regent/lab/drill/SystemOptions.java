@@ -1,5 +1,6 @@
 package io.regent.lab.drill;
 
+import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Home;
 import io.regent.lab.drill.system.DrilledSystem;
@@ -30,7 +31,8 @@ public final class SystemOptions {
             names = "--only",
             paramLabel = "SYSTEM,...",
             hideParamSyntax = true,
-            split = ",",
+            split = CommaList.SEPARATOR,
+            splitSynopsisLabel = ",",
             description = "Run only on these systems: ${COMPLETION-CANDIDATES}.")
     private List<Name> only;
 

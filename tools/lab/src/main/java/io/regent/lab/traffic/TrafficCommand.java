@@ -2,6 +2,7 @@ package io.regent.lab.traffic;
 
 import static io.regent.admin.common.CommandFailure.requireWithin;
 
+import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
 import io.regent.cli.common.UnitOptions;
 import io.regent.lab.drill.SystemOptions;
@@ -102,7 +103,8 @@ public final class TrafficCommand implements Callable<Integer> {
             names = "--workload",
             paramLabel = "NAME",
             completionCandidates = WorkloadNames.class,
-            split = ",",
+            split = CommaList.SEPARATOR,
+            splitSynopsisLabel = ",",
             description =
                     "Measure throughput, processor time and p99 with a load that is too cheap to be the limit: all, or any of "
                             + Workload.NAMES + ".")
@@ -111,7 +113,8 @@ public final class TrafficCommand implements Callable<Integer> {
     @Option(
             names = "--only",
             paramLabel = "SYSTEM",
-            split = ",",
+            split = CommaList.SEPARATOR,
+            splitSynopsisLabel = ",",
             description = "With --workload: measure only these of ${COMPLETION-CANDIDATES}.")
     private Set<Measured> only = EnumSet.allOf(Measured.class);
 

@@ -1,5 +1,6 @@
 package io.regent.lab.drill.application;
 
+import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.cli.common.UnitOptions;
@@ -28,7 +29,7 @@ public record Past(int partitions, long bytes, long commits) {
         @Override
         public Past convert(String text) {
             Past past = SMALLEST;
-            for (String item : text.split(",", -1)) {
+            for (String item : CommaList.parse(text)) {
                 past = item.equalsIgnoreCase("used") ? USED : past.with(item);
             }
             return past;

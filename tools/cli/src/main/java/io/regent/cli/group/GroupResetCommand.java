@@ -10,6 +10,7 @@ import io.regent.admin.groups.GroupReport;
 import io.regent.admin.output.Document;
 import io.regent.admin.topics.LogRanges;
 import io.regent.admin.topics.Selection;
+import io.regent.admin.topics.TimeSearch;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.ExecuteOption;
 import io.regent.cli.client.PartitionChanges;
@@ -118,7 +119,9 @@ final class GroupResetCommand implements Callable<Integer> {
     }
 
     private PartitionChanges reset(ClusterClient cluster, LogRanges logs, Map<TopicPartition, Long> commits) {
-        Map<TopicPartition, Long> targets = to == null ? shifted(logs, commits) : to.reachedIn(logs, Instant.now());
+        Map<TopicPartition, Long> targets = to == null
+                ? shifted(logs, commits)
+                : to.startIn(logs, new TimeSearch(cluster, timeout.get(), options::warn), Instant.now());
         PartitionChanges changes = new PartitionChanges();
         logs.ends().forEach((partition, end) -> {
             Optional<Long> old = Optional.ofNullable(commits.get(partition));

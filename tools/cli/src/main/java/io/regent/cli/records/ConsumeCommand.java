@@ -10,6 +10,7 @@ import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.connect.Destination;
 import io.regent.admin.topics.LogRanges;
 import io.regent.admin.topics.Selection;
+import io.regent.admin.topics.TimeSearch;
 import io.regent.admin.topics.TopicWatch;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.Position;
@@ -86,7 +87,8 @@ public final class ConsumeCommand implements Runnable {
             paramLabel = "POSITION",
             converter = Position.Converter.class,
             description =
-                    "Stop before this time or offset in each partition, or at its end, and exit. Waits for a time in the future.")
+                    "Stop before this time or offset in each partition, or at its end, and exit. Waits for a time in the future."
+                            + " A time without a zone is in this machine's time zone.")
     private Position until;
 
     @Option(
@@ -161,10 +163,16 @@ public final class ConsumeCommand implements Runnable {
             List<TopicPartition> wanted =
                     List.copyOf(Selection.resolve(List.of(new Selection(topic, partitions)), cluster)
                             .keySet());
+            TimeSearch search = new TimeSearch(cluster, ConsumeLoop.REQUEST_TIMEOUT, options::warn);
             Consumer<byte[], byte[]> consumer = newConsumer(cluster, start);
             try (CleanUp onSignal = new CleanUp("consume-commit", () -> stop(out, ended))) {
                 try {
-                    read(consumer, wanted, start, new ConsumeLoop(consumer, group != null, limits, format, out));
+                    read(
+                            consumer,
+                            wanted,
+                            start,
+                            search,
+                            new ConsumeLoop(consumer, group != null, limits, search, format, out, options::warn));
                 } catch (KafkaException e) {
                     throw failure(e, cluster.destination());
                 } finally {
@@ -244,20 +252,35 @@ public final class ConsumeCommand implements Runnable {
     }
 
     private void read(
-            Consumer<byte[], byte[]> consumer, List<TopicPartition> wanted, Position start, ConsumeLoop reading) {
+            Consumer<byte[], byte[]> consumer,
+            List<TopicPartition> wanted,
+            Position start,
+            TimeSearch search,
+            ConsumeLoop reading) {
+        nameAssumedZone("--from", start);
+        nameAssumedZone("--until", until);
+        if (until instanceof Position.Offset) {
+            until.requireUnambiguous(LogRanges.read(consumer, wanted, ConsumeLoop.REQUEST_TIMEOUT));
+        }
         if (group == null) {
             consumer.assign(wanted);
         } else {
             consumer.subscribe(List.of(topic), reading);
         }
         if (!isResetPolicy(start)) {
-            start.reachedIn(LogRanges.read(consumer, wanted, ConsumeLoop.REQUEST_TIMEOUT), Instant.now())
+            start.startIn(LogRanges.read(consumer, wanted, ConsumeLoop.REQUEST_TIMEOUT), search, Instant.now())
                     .forEach(consumer::seek);
         }
         reading.run(
                 new TopicWatch(consumer, topic, group == null && partitions.isEmpty()),
                 () -> options.warn("group " + group
                         + " has not assigned partitions yet; it is rebalancing, or has no coordinator"));
+    }
+
+    private void nameAssumedZone(String option, Position position) {
+        if (position instanceof Position.At at && at.assumedZone().isPresent()) {
+            options.warn(option + " is " + at.text());
+        }
     }
 
     /** Whether the consumer finds this position by itself, as its {@code auto.offset.reset}. */

@@ -7,6 +7,8 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.Background;
 import io.regent.admin.topics.LogRanges;
+import io.regent.admin.topics.TimeBoundary;
+import io.regent.admin.topics.TimeSearch;
 import io.regent.admin.topics.TopicWatch;
 import io.regent.cli.client.Position;
 import io.regent.cli.client.RequestTimeout;
@@ -58,6 +60,8 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     private final Limits limits;
     private final Function<ConsumerRecord<byte[], byte[]>, byte[]> format;
     private final RecordOutput out;
+    private final TimeSearch search;
+    private final java.util.function.Consumer<String> warn;
 
     /** The first offset that is not printed, of each assigned partition whose position is known. */
     private final Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
@@ -77,13 +81,17 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
             Consumer<byte[], byte[]> consumer,
             boolean inGroup,
             Limits limits,
+            TimeSearch search,
             Function<ConsumerRecord<byte[], byte[]>, byte[]> format,
-            RecordOutput out) {
+            RecordOutput out,
+            java.util.function.Consumer<String> warn) {
         this.consumer = consumer;
         this.inGroup = inGroup;
         this.limits = limits;
         this.format = format;
         this.out = out;
+        this.search = search;
+        this.warn = warn;
         this.isAssigned = !inGroup;
     }
 
@@ -95,6 +103,8 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
      * @throws CommandFailure if the last commit fails, or the topic is deleted
      */
     void run(TopicWatch topic, Runnable waitingForGroup) {
+        // The search for the start may have taken long.
+        idle.reset().start();
         boolean hasWarned = false;
         try {
             while (out.isOpen() && printed < limits.records() && !isAtEnd() && !hasIdled()) {
@@ -156,6 +166,9 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     private void print(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records) {
         for (ConsumerRecord<byte[], byte[]> record : records) {
             if (isPastEnd(partition, record)) {
+                if (!ends.containsKey(partition)) {
+                    warn.accept(TimeBoundary.outOfOrder(partition, record.offset(), record.timestamp()));
+                }
                 ends.put(partition, record.offset());
                 consumer.pause(List.of(partition));
                 // The position is what a group commits, so it must not stay after records that were fetched but not
@@ -195,7 +208,8 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         }
         if (isEnding && !ends.keySet().containsAll(consumer.assignment())) {
             Set<TopicPartition> unknown = Set.copyOf(Sets.difference(consumer.assignment(), ends.keySet()));
-            ends.putAll(limits.end().orElseThrow().in(LogRanges.read(consumer, unknown, REQUEST_TIMEOUT)));
+            ends.putAll(limits.end().orElseThrow().endIn(LogRanges.read(consumer, unknown, REQUEST_TIMEOUT), search));
+            idle.reset().start();
         }
     }
 

@@ -4,8 +4,10 @@ import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.Document;
+import io.regent.admin.topics.LogIdentity;
 import io.regent.admin.topics.LogRanges;
 import io.regent.admin.topics.Selection;
+import io.regent.admin.topics.TimeSearch;
 import io.regent.admin.topics.TopicSettings;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.ExecuteOption;
@@ -16,6 +18,7 @@ import io.regent.cli.client.SelectionConverter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -31,6 +34,7 @@ import picocli.CommandLine.Parameters;
         name = "trim",
         description = {
             "Delete the oldest records of topics.",
+            "With a time, it first reads the records to prove that each is older.",
             "The other records keep their offsets. Changes nothing without --execute."
         })
 final class TopicTrimCommand implements Callable<Integer> {
@@ -63,8 +67,12 @@ final class TopicTrimCommand implements Callable<Integer> {
         try (ClusterClient cluster = options.connect(timeout.get())) {
             var partitions = List.copyOf(Selection.resolve(topics, cluster).keySet());
             topics.forEach(selection -> requireTrimmable(cluster, selection.topic()));
+            Optional<Map<TopicPartition, LogIdentity>> identities = before instanceof Position.At && execute.isGiven()
+                    ? Optional.of(LogIdentity.read(cluster, topics))
+                    : Optional.empty();
             LogRanges logs = LogRanges.read(cluster, partitions);
-            Map<TopicPartition, Long> targets = before.reachedIn(logs, Instant.now());
+            Map<TopicPartition, Long> targets =
+                    before.firstKeptIn(logs, new TimeSearch(cluster, timeout.get(), options::warn), Instant.now());
             PartitionChanges changes = new PartitionChanges();
             targets.forEach((partition, target) -> {
                 if (before instanceof Position.Offset fixed && fixed.offset() > target) {
@@ -81,6 +89,7 @@ final class TopicTrimCommand implements Callable<Integer> {
                                 .with("kept", logs.ends().get(partition) - target));
             });
             if (execute.isGiven() && !changes.planned().isEmpty()) {
+                identities.ifPresent(earlier -> LogIdentity.requireSame(earlier, LogIdentity.read(cluster, topics)));
                 var results = cluster.admin()
                         .deleteRecords(Maps.toMap(
                                 changes.planned(), partition -> RecordsToDelete.beforeOffset(targets.get(partition))))

@@ -137,10 +137,22 @@ class CommandRightsTest {
         "group delete billing, Group authorization failed",
         "group delete billing -t orders, Group authorization failed",
         "topic alter orders -p 9, needs ALTER",
+        "topic trim orders --before now, without the right READ on orders",
         "topic trim orders --before end, Topic authorization failed"
     })
     void aDeniedChangeFailsWithItsReason(String words, String reason) throws IOException {
         assertThat(run("viewer", words + " --execute").exitsWith(1).err()).contains(reason);
+    }
+
+    @Test
+    void aPreviewSaysWhatADeniedRequestLeavesUnknown() throws IOException {
+        assertThat(run("viewer", "group reset billing --to 1d").exitsWith(0).err())
+                .contains("are not checked");
+        assertThat(executeAsOwner("topic alter orders -c retention.bytes=1GB")).contains("how many is unknown");
+        await().atMost(CommandCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(run("owner", "topic alter orders --delete-config retention.bytes")
+                                .out())
+                        .contains("default, which is unknown", "how many is unknown"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.regent.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,6 +11,11 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.io.Resources;
 import io.regent.admin.connect.Background;
+import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.topics.LogIdentity;
+import io.regent.admin.topics.LogRanges;
+import io.regent.admin.topics.Selection;
+import io.regent.admin.topics.TimeSearch;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.protocol.RawRequest;
@@ -25,10 +31,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +64,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /**
  * The commands that change topics, groups and leaders, and reading while that happens. Only one test stops brokers, and
@@ -63,7 +72,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("thorough")
 class OperatorCommandsTest {
-    /** The default of {@code offsets.topic.num.partitions}. */
+    /** The default of {@code offsets.topic.num.partitions} and of its counterpart for transactions. */
     private static final int OFFSETS_PARTITIONS = 50;
 
     private static final String PAGE = "127.0.0.1:" + TestPorts.next();
@@ -261,6 +270,90 @@ class OperatorCommandsTest {
         assertThat(out("topic alter __consumer_offsets -c cleanup.policy=delete"))
                 .contains("older than 7 d", "groups lose their committed offsets");
         assertThat(out("topic alter __consumer_offsets -c retention.ms=1d")).doesNotContain("warning");
+    }
+
+    @Test
+    void aNumberThatLooksLikeATimeIsNotTakenForAnOffsetBeyondTheEnd() throws Exception {
+        createHourly("numbers");
+
+        assertThat(regent.consume("numbers --until 1796014691000").exitsWith(1).err())
+                .contains("an offset", "@1796014691000");
+        assertThat(refusal("group reset counters -t numbers --to 1796014691")).contains("@1796014691");
+        assertThat(refusal("topic trim numbers --before 20200101")).contains("2020-01-01");
+        assertThat(regent.consume("numbers --until 9999999999").exitsWith(0).out())
+                .hasLineCount(5);
+    }
+
+    @Test
+    void readingUntilATimeNamesTheRecordThatHidesOlderOnes() throws Exception {
+        create("unordered", Map.of("retention.ms", "-1"), List.of(List.of(1)));
+        try (var producer =
+                new KafkaProducer<>(cluster.clientSettings(), new StringSerializer(), new StringSerializer())) {
+            for (int year : List.of(2022, 2020, 2200)) {
+                long timestamp = Instant.parse(year + "-01-01T00:00:00Z").toEpochMilli();
+                producer.send(new ProducerRecord<>("unordered", 0, timestamp, "key", "value"))
+                        .get();
+            }
+        }
+
+        assertThat(regent.consume("unordered --until 2021-01-01").exitsWith(0).err())
+                .contains("offset 0 of unordered-0 is dated 2022", "this machine's time zone");
+        assertThat(regent.consume("unordered --until now").exitsWith(0).err())
+                .contains("offset 2 of unordered-0 is dated 2200");
+    }
+
+    @Test
+    void aTimePassesMarkersAndStopsAtANewerRecordOfAnOpenOrAbortedTransaction() throws Exception {
+        create(
+                Topic.TRANSACTION_STATE_TOPIC_NAME,
+                Map.of("min.insync.replicas", "1"),
+                Collections.nCopies(OFFSETS_PARTITIONS, List.of(1)));
+        create("atomic", Map.of("retention.ms", "-1"), List.of(List.of(1)));
+        Map<String, Object> settings = new HashMap<>(cluster.clientSettings());
+        settings.put("transactional.id", "atomic");
+        Path file = Files.writeString(directory.resolve("application.properties"), "isolation.level=read_committed");
+        String trim = "topic trim atomic --before 1d --command-config " + file;
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("atomic", 0, 1L, "key", "committed"))
+                    .get();
+            producer.commitTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("atomic", 0, 2L, "key", "old")).get();
+            producer.send(new ProducerRecord<>("atomic", "new")).get();
+            assertThat(values("newStart", trim)).containsExactly("3");
+            producer.abortTransaction();
+        }
+
+        assertThat(regent.consume("atomic --until 1d").out()).isEqualTo("committed\nold\n");
+        assertThat(values("newStart", trim + " --execute")).containsExactly("3");
+    }
+
+    @Test
+    void aProofOfAgeCoversNeitherLaterRecordsNorATopicThatIsCreatedAgain() throws Exception {
+        createHourly("proven");
+        TopicPartition first = new TopicPartition("proven", 0);
+        List<Selection> selected = List.of(new Selection("proven", List.of(0)));
+        ClientOptions options = CommandLine.populateCommand(new Connecting(), "-b", regent.bootstrap()).options;
+        try (ClusterClient client = options.connect(CommandCluster.TIMEOUT)) {
+            var identities = LogIdentity.read(client, selected);
+            LogRanges logs = LogRanges.read(client, List.of(first));
+            regent.produce("late\n", "proven -p 0").exitsWith(0);
+            assertThat(new TimeSearch(client, CommandCluster.TIMEOUT, line -> {}).proveOlder(logs, Instant.now()))
+                    .containsEntry(first, 5L);
+
+            out("topic delete proven");
+            await().atMost(CommandCluster.TIMEOUT).untilAsserted(() -> out("topic create proven -r 1"));
+            assertThatThrownBy(() -> LogIdentity.requireSame(identities, LogIdentity.read(client, selected)))
+                    .hasMessageContaining("created again");
+        }
+    }
+
+    @CommandLine.Command
+    private static final class Connecting {
+        @CommandLine.Mixin
+        private ClientOptions options;
     }
 
     @Test

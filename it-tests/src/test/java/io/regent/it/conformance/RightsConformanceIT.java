@@ -39,6 +39,7 @@ class RightsConformanceIT {
 
     private static KnownDifferences known;
     private static KnownDifferences knownOfRights;
+    private static LoggedDecisions decisions;
 
     @BeforeAll
     static void startClusters() throws Exception {
@@ -58,6 +59,28 @@ class RightsConformanceIT {
     @FieldSource("SCRIPTS")
     void eachUserGetsKafkasResponses(String name) throws Exception {
         regent.assertRespondsLike(kafka, script(name), found -> knownOfRights.unexplained(known.unexplained(found)));
+        if (name.equals("users")) {
+            decisions = regent.logDecisions();
+        }
+    }
+
+    @Test
+    @Order(2)
+    void aclExplainAgreesWithTheDecisionsOnEveryRequest() {
+        // These need no ACL, or are refused because a feature is off.
+        List<ApiKeys> undecided = List.of(
+                ApiKeys.API_VERSIONS,
+                ApiKeys.SASL_HANDSHAKE,
+                ApiKeys.SASL_AUTHENTICATE,
+                ApiKeys.RENEW_DELEGATION_TOKEN,
+                ApiKeys.EXPIRE_DELEGATION_TOKEN,
+                ApiKeys.ENVELOPE,
+                ApiKeys.CONSUMER_GROUP_DESCRIBE);
+        assertThat(decisions.assertExplained())
+                .containsAll(ApiKeys.zkBrokerApis().stream()
+                        .filter(api -> !undecided.contains(api))
+                        .map(api -> api.name)
+                        .toList());
     }
 
     @Test

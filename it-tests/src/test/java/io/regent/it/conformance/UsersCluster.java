@@ -120,6 +120,10 @@ final class UsersCluster implements AutoCloseable {
                 .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
     }
 
+    LoggedDecisions logDecisions() throws Exception {
+        return new LoggedDecisions(nodes, ports.keySet());
+    }
+
     /** @param unexplained returns those differences that fail the test */
     void assertRespondsLike(UsersCluster kafka, Script script, UnaryOperator<List<Difference>> unexplained)
             throws Exception {

@@ -79,9 +79,6 @@ class SecurityGuideIT {
                         .writeKeyStore(directory.resolve("host1.p12"), "PKCS12", STORE_PASSWORD),
                 directory.resolve("zk1.p12"));
         install("regent", PeerProcess.regentCommand(List.of("-Dregent.no.warm.up=true")));
-        install(
-                "kafka-acls.sh",
-                PeerProcess.builder("kafka-3.9", "kafka.admin.AclCommand").command());
     }
 
     @AfterEach
@@ -116,7 +113,8 @@ class SecurityGuideIT {
         awaitSuccess("admin", "topic create orders --if-not-exists");
         assertThat(runAll(block(SCRAM, 3))).containsSubsequence("NAME", "admin", "alice", "broker");
         assertThat(awaitSuccess("alice", "topic list")).doesNotContain("orders");
-        runAll(block("ACLs", 1));
+        assertThat(runAll(block("ACLs", 1))).contains("READ on group billing for User:alice: allowed");
+        assertThat(runAll(block("Quotas", 0))).contains("Changed the quotas of user alice");
         awaitSuccess("alice", "produce orders");
         assertThat(statusOfMetrics("ops:PASSWORD")).isEqualTo(200);
         assertThat(statusOfMetrics("ops:wrong")).isEqualTo(401);

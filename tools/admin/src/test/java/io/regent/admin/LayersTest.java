@@ -22,6 +22,8 @@ class LayersTest {
                         "io.regent.admin.health",
                         "io.regent.admin.operations",
                         "io.regent.admin.users",
+                        "io.regent.admin.acls",
+                        "io.regent.admin.quotas",
                         "io.regent.admin.maintenance",
                         "io.regent.admin.replicas")
                 .check(classes);

@@ -1,5 +1,6 @@
 package io.regent.cli;
 
+import io.regent.cli.acl.AclCommand;
 import io.regent.cli.check.CheckCommand;
 import io.regent.cli.cluster.ClusterCommand;
 import io.regent.cli.common.CommandProvider;
@@ -9,6 +10,7 @@ import io.regent.cli.group.GroupCommand;
 import io.regent.cli.health.HealthCommand;
 import io.regent.cli.maintenance.MaintenanceCommand;
 import io.regent.cli.migrate.MigrateCommand;
+import io.regent.cli.quota.QuotaCommand;
 import io.regent.cli.records.ConsumeCommand;
 import io.regent.cli.records.ProduceCommand;
 import io.regent.cli.replicas.ReplicasCommand;
@@ -33,27 +35,19 @@ import picocli.CommandLine.Spec;
         versionProvider = RegentCommand.Version.class)
 final class RegentCommand implements Callable<Integer> {
     /** The commands whose start-up time matters. */
-    private static final Map<String, Supplier<Object>> LOADED_ALONE = Map.of(
-            "zookeeper",
-            ZooKeeperCommand::new,
-            "broker",
-            BrokerCommand::new,
-            "topic",
-            TopicCommand::new,
-            "produce",
-            ProduceCommand::new,
-            "consume",
-            ConsumeCommand::new,
-            "group",
-            GroupCommand::new,
-            "user",
-            UserCommand::new,
-            "feature",
-            FeatureCommand::new,
-            "health",
-            HealthCommand::new,
-            "container",
-            ContainerCommand::new);
+    private static final Map<String, Supplier<Object>> LOADED_ALONE = Map.ofEntries(
+            Map.entry("zookeeper", ZooKeeperCommand::new),
+            Map.entry("broker", BrokerCommand::new),
+            Map.entry("topic", TopicCommand::new),
+            Map.entry("produce", ProduceCommand::new),
+            Map.entry("consume", ConsumeCommand::new),
+            Map.entry("group", GroupCommand::new),
+            Map.entry("user", UserCommand::new),
+            Map.entry("acl", AclCommand::new),
+            Map.entry("quota", QuotaCommand::new),
+            Map.entry("feature", FeatureCommand::new),
+            Map.entry("health", HealthCommand::new),
+            Map.entry("container", ContainerCommand::new));
 
     @Spec
     private CommandSpec spec;
@@ -81,6 +75,8 @@ final class RegentCommand implements Callable<Integer> {
                 new ConsumeCommand(),
                 new GroupCommand(),
                 new UserCommand(),
+                new AclCommand(),
+                new QuotaCommand(),
                 new HealthCommand(),
                 new FeatureCommand(),
                 new ReplicasCommand(),

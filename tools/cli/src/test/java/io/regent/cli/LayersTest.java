@@ -20,6 +20,8 @@ class LayersTest {
                         "io.regent.cli.topic",
                         "io.regent.cli.group",
                         "io.regent.cli.user",
+                        "io.regent.cli.acl",
+                        "io.regent.cli.quota",
                         "io.regent.cli.feature",
                         "io.regent.cli.health",
                         "io.regent.cli.records",

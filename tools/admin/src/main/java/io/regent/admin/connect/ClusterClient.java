@@ -27,6 +27,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.internals.Topic;
@@ -137,6 +139,18 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
+    /** As {@link #await}, for a request that needs a right on the cluster. Kafka's denial does not name the right. */
+    public <T> T awaitNeeding(AclOperation right, KafkaFuture<T> request, String action) {
+        try {
+            return await(request, action);
+        } catch (CommandFailure e) {
+            throw e.getCause() instanceof ClusterAuthorizationException
+                    ? new CommandFailure(
+                            "cannot " + action + ": the user needs " + right + " on the cluster", e.getCause())
+                    : e;
+        }
+    }
+
     public CommandFailure failure(String action, Throwable cause) {
         return new CommandFailure(
                 "cannot " + action + ": " + (cause instanceof TimeoutException ? timedOut() : Background.reason(cause)),
@@ -219,12 +233,17 @@ public final class ClusterClient implements AutoCloseable {
      * @return false if the timeout has passed
      */
     public boolean awaitEverywhere(List<String> topics, Predicate<MetadataSnapshot> condition) {
+        return awaitEverywhere(broker -> condition.test(snapshot(broker.metadata(topics))));
+    }
+
+    /** Waits likewise for any condition. */
+    public boolean awaitEverywhere(BrokerCall<Boolean> condition) {
         List<CompletableFuture<Boolean>> brokers = contact.brokers().stream()
                 .map(broker -> Background.start(() -> {
                             try (Contact other =
                                     Contact.open(Contact.addressOf(broker), destination.settings(), optionalWait())) {
                                 Stopwatch waited = Stopwatch.createStarted();
-                                while (!condition.test(snapshot(other.metadata(topics)))) {
+                                while (!condition.on(other.probe())) {
                                     if (waited.elapsed().compareTo(timeout) > 0) {
                                         return false;
                                     }

@@ -82,8 +82,9 @@ public record ClientFiles(Path directory) {
                 "Each has its files in " + directory + ":",
                 "  Java, and --command-config: " + java(USER).getFileName() + ", "
                         + java(admin).getFileName(),
-                "    kafka-acls.sh --bootstrap-server " + bootstrap + " --command-config " + quoted(java(admin))
-                        + " --list",
+                "    "
+                        + Shell.regent("acl list --bootstrap-server " + bootstrap + " --command-config "
+                                + quoted(java(admin))),
                 "  kcat: " + kcat(USER).getFileName() + ", " + kcat(admin).getFileName(),
                 "    kcat -F " + quoted(kcat(USER)) + " -L",
                 "  kafkajs: " + kafkaJs(USER).getFileName() + ", "

@@ -1,0 +1,6 @@
+/**
+ * This package defines {@code regent acl}.
+ *
+ * <p>Begin with {@code AclCommand}.
+ */
+package io.regent.cli.acl;

@@ -17,6 +17,7 @@ public final class Home {
     private static final String TERMINAL = "regent.terminal";
     private static final String INPUT_TERMINAL = "regent.stdin.terminal";
     private static final String OUTPUT_TERMINAL = "regent.stdout.terminal";
+    private static final String INTERACTIVE = "regent.interactive";
 
     private Home() {}
 
@@ -61,5 +62,10 @@ public final class Home {
     /** Whether standard output is a terminal of any kind, also with {@code NO_COLOR}. Known to {@code consume} only. */
     public static boolean writesToTerminal() {
         return Boolean.getBoolean(OUTPUT_TERMINAL);
+    }
+
+    /** Whether all three standard streams are terminals. Known to {@code topic} and {@code user} only. */
+    public static boolean isInteractive() {
+        return Boolean.getBoolean(INTERACTIVE);
     }
 }

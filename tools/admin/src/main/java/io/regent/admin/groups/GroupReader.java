@@ -1,7 +1,7 @@
 package io.regent.admin.groups;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.BrokerProbe;
@@ -23,12 +23,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DescribeGroupsRequest;
-import org.apache.kafka.common.requests.DescribeGroupsResponse;
 
 /**
  * Reads consumer groups with their lag. The number of requests depends on the brokers and groups, not on the
@@ -45,16 +42,17 @@ public final class GroupReader {
     private GroupReader() {}
 
     /**
-     * @param names none for all groups
+     * @param names none for all groups that read topics; a named one may have any protocol, such as Connect's
      * @param warnings receives a message if groups may be missing
      * @throws CommandFailure with the nearest name, if one of the groups does not exist; or if the user may not
      *     describe it
      */
     public static List<GroupReport> read(ClusterClient cluster, List<String> names, Consumer<String> warnings) {
         MetadataSnapshot now = ClusterClient.snapshot(cluster.contact().metadata());
-        if (now.topic(Topic.GROUP_METADATA_TOPIC_NAME).stream()
-                .flatMap(TopicMetadata::partitions)
-                .anyMatch(partition -> !partition.hasLeader())) {
+        if (names.isEmpty()
+                && now.topic(Topic.GROUP_METADATA_TOPIC_NAME).stream()
+                        .flatMap(TopicMetadata::partitions)
+                        .anyMatch(partition -> !partition.hasLeader())) {
             warnings.accept("some groups may be missing, since partitions of " + Topic.GROUP_METADATA_TOPIC_NAME
                     + " have no leader");
         }
@@ -75,34 +73,26 @@ public final class GroupReader {
     /**
      * Returns those of the groups that exist.
      *
-     * @throws CommandFailure if a group may be hidden from the user
+     * @throws CommandFailure if a group may be hidden from the user, or its coordinator is down
      */
     public static List<String> existing(ClusterClient cluster, List<String> names) {
         Set<String> listed = names(cluster);
-        requireVisible(
-                cluster, names.stream().filter(name -> !listed.contains(name)).toList());
-        return names.stream().filter(listed::contains).toList();
+        List<String> unlisted =
+                names.stream().filter(name -> !listed.contains(name)).distinct().toList();
+        if (unlisted.isEmpty()) {
+            return names;
+        }
+        Coordinators.requireAnswering(cluster, unlisted);
+        // A coordinator may have returned since the first list.
+        return names.stream()
+                .filter(Sets.union(listed, names(cluster))::contains)
+                .toList();
     }
 
-    /**
-     * Checks that unlisted groups are really absent, since brokers do not list those that the user may not describe.
-     * Any broker denies their description, even if it is not their coordinator.
-     */
-    private static void requireVisible(ClusterClient cluster, List<String> unlisted) {
-        if (unlisted.isEmpty()) {
-            return;
-        }
-        var request = new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(unlisted));
-        var responses = cluster.askAll(
-                broker -> broker.send(request, DescribeGroupsResponse.class)
-                        .data()
-                        .groups(),
-                "describe the groups");
-        for (var group : Iterables.concat(responses.values())) {
-            if (group.errorCode() == DENIED.code()) {
-                throw cluster.failure("describe group " + group.groupId(), DENIED.exception());
-            }
-        }
+    /** Reads those of the groups that {@link #existing} finds, in the given order. */
+    public static List<GroupReport> readExisting(ClusterClient cluster, List<String> names, Consumer<String> warnings) {
+        List<String> existing = existing(cluster, names);
+        return existing.isEmpty() ? List.of() : read(cluster, existing, warnings);
     }
 
     private static Set<String> names(ClusterClient cluster) {
@@ -115,9 +105,7 @@ public final class GroupReader {
     private static List<ListedGroup> list(BrokerProbe broker) throws IOException {
         ListGroupsResponseData listed = CoordinatorClient.list(broker);
         Errors.forCode(listed.errorCode()).maybeThrow();
-        return listed.groups().stream()
-                .filter(group -> READERS.contains(group.protocolType()))
-                .toList();
+        return listed.groups();
     }
 
     /**
@@ -144,7 +132,7 @@ public final class GroupReader {
             throws IOException {
         Coordinated found = Coordinated.read(
                 broker,
-                group -> READERS.contains(group.protocolType()) && (names.isEmpty() || names.contains(group.groupId())),
+                group -> names.isEmpty() ? READERS.contains(group.protocolType()) : names.contains(group.groupId()),
                 exists);
         found.listError().maybeThrow();
         found.failed().forEach((id, error) -> {
@@ -158,12 +146,13 @@ public final class GroupReader {
     private static List<String> select(ClusterClient cluster, List<String> names, Set<String> found) {
         for (String name : names) {
             if (!found.contains(name)) {
-                requireVisible(cluster, List.of(name));
+                Coordinators.requireAnswering(cluster, List.of(name));
+                Set<String> listed = names(cluster);
+                if (listed.contains(name)) {
+                    throw new CommandFailure("group " + name + " has only just become available; try again");
+                }
                 throw new CommandFailure(ClusterClient.unknown(
-                        "group",
-                        name,
-                        names(cluster),
-                        "see: " + cluster.destination().suggest("group list")));
+                        "group", name, listed, "see: " + cluster.destination().suggest("group list")));
             }
         }
         return names.isEmpty() ? List.copyOf(found) : names.stream().distinct().toList();

@@ -2,6 +2,7 @@ package io.regent.admin.groups;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Lists;
+import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Cells;
 import io.regent.admin.output.Document;
@@ -75,7 +76,25 @@ public record GroupReport(
         if (committed().findAny().isEmpty()) {
             return isComplete ? NO_COMMIT : rest;
         }
-        return Cells.number(Group.lagOf(partitions), Cells.UNKNOWN) + (isComplete ? "" : " + " + rest);
+        return Cells.number(Group.lagOf(partitions), Cells.UNKNOWN)
+                + (isComplete ? "" : " + " + rest)
+                + (beyondEnd().isEmpty() ? "" : " (" + Units.count(beyondEnd().size(), "commit") + " beyond the end)");
+    }
+
+    /** The partitions whose log ends before the group's commit, as after an unclean election. */
+    private List<TopicPartition> beyondEnd() {
+        return partitions.stream()
+                .filter(position -> position.lag().orElse(0) < 0)
+                .map(Position::id)
+                .toList();
+    }
+
+    public Optional<String> warning() {
+        return beyondEnd().stream()
+                .findFirst()
+                .map(first -> "group " + group.id() + " has committed beyond the end of " + first
+                        + (beyondEnd().size() > 1 ? " and " + (beyondEnd().size() - 1) + " more" : "")
+                        + ", and may skip new records; move it with \"regent group reset\"");
     }
 
     /** Why the coordinator would refuse to change the group's offsets; empty if the group has no members. */
@@ -85,6 +104,13 @@ public record GroupReport(
                 .map(first -> "group " + group.id() + " has "
                         + Units.count(group.members().size(), "member") + ", such as client " + first.clientId()
                         + " on " + first.host() + "; stop its consumers first");
+    }
+
+    /** @throws CommandFailure if the group has members */
+    public void requireUnused() {
+        whyInUse().ifPresent(reason -> {
+            throw new CommandFailure(reason);
+        });
     }
 
     private Stream<Position> committed() {
@@ -146,13 +172,15 @@ public record GroupReport(
         return head().with("members", group.members().size())
                 .with("topics", topics())
                 .with("lag", Group.lagOf(partitions))
-                .with("uncommitted", uncommitted());
+                .with("uncommitted", uncommitted())
+                .with("beyondEnd", beyondEnd());
     }
 
     public Document document() {
         return head().with("coordinator", coordinator)
                 .with("lag", Group.lagOf(partitions))
                 .with("uncommitted", uncommitted())
+                .with("beyondEnd", beyondEnd())
                 .with("members", Lists.transform(group.members(), GroupReport::member))
                 .with("partitions", Lists.transform(partitions, each -> position(each, "committedOffset")));
     }

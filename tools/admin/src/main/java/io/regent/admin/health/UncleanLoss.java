@@ -1,12 +1,15 @@
 package io.regent.admin.health;
 
+import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Table;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.groups.GroupReader;
+import io.regent.admin.groups.GroupReport;
 import io.regent.broker.metadata.PartitionMetadata;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -14,8 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
@@ -25,9 +29,10 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param candidate the first live replica, which every controller elects unless it knows a better one
  * @param logEnds of the live replicas that have responded, by broker id
- * @param consumed the highest offset that a group has committed, or 0
+ * @param commits the committed offsets, by group
  */
-public record UncleanLoss(TopicPartition partition, int candidate, Map<Integer, Long> logEnds, long consumed) {
+public record UncleanLoss(
+        TopicPartition partition, int candidate, Map<Integer, Long> logEnds, Map<String, Long> commits) {
 
     /** For those of the partitions that have a live replica and no leader. */
     public static Map<TopicPartition, UncleanLoss> read(
@@ -43,7 +48,7 @@ public record UncleanLoss(TopicPartition partition, int candidate, Map<Integer, 
         var pending = Maps.toMap(
                 held.keySet(),
                 id -> new BrokerDetails(brokers.get(id), cluster.destination().settings()).logEnds(held.get(id)));
-        Map<TopicPartition, Long> consumed = highestCommits(cluster, warnings);
+        Table<TopicPartition, String, Long> commits = readCommits(cluster, warnings);
         Map<TopicPartition, UncleanLoss> losses = new LinkedHashMap<>();
         leaderless.forEach((name, partition) -> {
             Map<Integer, Long> logEnds = Maps.filterValues(
@@ -56,25 +61,28 @@ public record UncleanLoss(TopicPartition partition, int candidate, Map<Integer, 
                                     && !partition.offlineReplicas().contains(id)))
                     .findFirst()
                     .ifPresent(first -> losses.put(
-                            name, new UncleanLoss(name, first, Map.copyOf(logEnds), consumed.getOrDefault(name, 0L))));
+                            name, new UncleanLoss(name, first, Map.copyOf(logEnds), Map.copyOf(commits.row(name)))));
         });
         return losses;
     }
 
-    private static Map<TopicPartition, Long> highestCommits(ClusterClient cluster, Consumer<String> warnings) {
+    private static Table<TopicPartition, String, Long> readCommits(ClusterClient cluster, Consumer<String> warnings) {
+        Table<TopicPartition, String, Long> commits = HashBasedTable.create();
         try {
-            return GroupReader.read(cluster, List.of(), warnings).stream()
-                    .flatMap(group -> group.commits().entrySet().stream())
-                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Math::max));
+            for (GroupReport group : GroupReader.read(cluster, List.of(), warnings)) {
+                group.commits()
+                        .forEach((partition, offset) ->
+                                commits.put(partition, group.group().id(), offset));
+            }
         } catch (CommandFailure e) {
             // The outage that calls for the election may affect the coordinators too.
             warnings.accept(e.getMessage());
-            return Map.of();
         }
+        return commits;
     }
 
     public UncleanLoss ledBy(int leader) {
-        return new UncleanLoss(partition, leader, logEnds, consumed);
+        return new UncleanLoss(partition, leader, logEnds, commits);
     }
 
     /** The first offset that the candidate lacks; empty if it has not responded. */
@@ -88,7 +96,7 @@ public record UncleanLoss(TopicPartition partition, int candidate, Map<Integer, 
      */
     public Optional<Long> lostAtLeast() {
         return lostFrom()
-                .map(from -> Math.max(consumed, Collections.max(logEnds.values())) - from)
+                .map(from -> commits.values().stream().reduce(Collections.max(logEnds.values()), Math::max) - from)
                 .filter(lost -> lost > 0);
     }
 
@@ -99,6 +107,16 @@ public record UncleanLoss(TopicPartition partition, int candidate, Map<Integer, 
                                 + lostAtLeast()
                                         .map(lost -> ": at least " + Units.number(lost) + ".")
                                         .orElse("; only the offline replicas know how many there are."))
-                        .orElse(" may lose all records: the broker has not reported the end of its log.");
+                        .orElse(" may lose all records: the broker has not reported the end of its log.")
+                + aboutGroups();
+    }
+
+    private String aboutGroups() {
+        long end = lostFrom().orElse(Long.MAX_VALUE);
+        Set<String> ahead =
+                new TreeSet<>(Maps.filterValues(commits, offset -> offset > end).keySet());
+        return ahead.isEmpty()
+                ? ""
+                : " Groups that have committed beyond that offset need a reset: " + String.join(", ", ahead) + ".";
     }
 }

@@ -40,7 +40,7 @@ public record StopVerdict(SortedSet<Integer> brokers, Set<Integer> others, Resta
         OperatedCluster.WithMinIsr completed = cluster.withMinIsr(cluster.withOfflineReplicas(loaded));
         ClusterImage image = completed.image();
         List<String> unchecked = new ArrayList<>();
-        if (stored.marksZnode().exists() && stored.marksZnode().content().isEmpty()) {
+        if (stored.marksZnode().isUnreadable()) {
             unchecked.add("which brokers are in maintenance: " + BrokerMarksZnode.PATH + " cannot be parsed");
         }
         completed

@@ -34,12 +34,18 @@ public final class ClusterBrokers {
         }
     }
 
+    /** Returns the marks, if each of the brokers is drained or at least known. */
+    public static BrokerMarks requireReleasable(SortedSet<Integer> ids, BrokerMarks marks, OperatedCluster cluster) {
+        if (!marks.drained().containsAll(ids)) {
+            requireKnown(ids, cluster.image(marks));
+        }
+        return marks;
+    }
+
     /** Lets drained brokers get replicas again, and returns the former marks. */
     public static BrokerMarks release(SortedSet<Integer> ids, OperatedCluster cluster) {
         return cluster.update(stored -> {
-            if (!stored.marks().drained().containsAll(ids)) {
-                requireKnown(ids, cluster.image(stored.marks()));
-            }
+            requireReleasable(ids, stored.marks(), cluster);
             return cluster.setMarks(stored, stored.marks().withoutDrained(ids))
                     ? Optional.of(stored.marks())
                     : Optional.empty();

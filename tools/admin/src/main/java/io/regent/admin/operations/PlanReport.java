@@ -126,7 +126,12 @@ public record PlanReport(
     }
 
     public List<String> lines() {
-        List<String> lines = new ArrayList<>(stored.head().map(this::lines).orElse(List.of("There is no plan.")));
+        List<String> lines = new ArrayList<>(stored.head()
+                .map(this::lines)
+                .orElse(List.of(
+                        stored.headZnode().isUnreadable()
+                                ? "It is unknown whether there is a plan."
+                                : "There is no plan.")));
         draining.forEach((id, left) -> lines.add("Broker " + id + ": draining, " + Units.number(left)
                 + " left (no new replicas until \"regent replicas release " + id + "\")"));
         Set<Integer> drained = Sets.difference(stored.marks().drained(), draining.keySet());

@@ -12,6 +12,7 @@ import io.regent.metadata.Move;
 import io.regent.metadata.Plan;
 import io.regent.metadata.PlanHead;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,22 @@ public record ApplyReport(
         SortedSet<Integer> drained,
         OperationZnodes.Stored before) {
     public List<String> lines() {
+        return describe(true);
+    }
+
+    /** The text for a plan that was only approved. */
+    public List<String> previewLines() {
+        return describe(false);
+    }
+
+    /** The JSON for a plan that was only approved, and so has no id. */
+    public Map<String, Object> previewDocument() {
+        Map<String, Object> document = new LinkedHashMap<>(document(Optional.empty()));
+        document.put("id", Optional.empty());
+        return document;
+    }
+
+    private List<String> describe(boolean isStored) {
         List<String> lines = new ArrayList<>();
         list(lines, "Skipped", approval.skipped());
         list(lines, "Not drained by this file", approval.staying());
@@ -39,7 +56,7 @@ public record ApplyReport(
             lines.add("In place already: " + Units.count(approval.inPlace(), "partition"));
         }
         if (!before.marks().drained().containsAll(drained)) {
-            lines.add("Marked " + Output.brokers(drained)
+            lines.add((isStored ? "Marked " : "Would mark ") + Output.brokers(drained)
                     + " for draining: no new replicas until \"regent replicas release "
                     + Joiner.on(',').join(drained) + "\".");
         }
@@ -54,7 +71,8 @@ public record ApplyReport(
             return lines;
         }
         PlanHead head = plan.get().head();
-        lines.add("Stored plan " + head.id() + ": " + Units.count(head.moveCount(), "move")
+        lines.add((isStored ? "Stored plan " + head.id() : "Would store a plan") + ": "
+                + Units.count(head.moveCount(), "move")
                 + (bytes() > 0 ? ", " + Units.bytes(bytes()) + " to copy" : "") + ", "
                 + rate.orElseThrow().text() + ".");
         before.openPlan()

@@ -49,6 +49,16 @@ public record PlanSubmission(
 
     /** Empty if another command has changed the plan or the marks meanwhile. */
     private Optional<ApplyReport> store(OperatedCluster cluster, OperationZnodes.Stored stored, Reassignment wanted) {
+        ApplyReport report = approve(cluster, stored, wanted);
+        BrokerMarks marks = stored.marks().withDrained(report.drained());
+        boolean isStored = report.plan().isPresent()
+                ? cluster.await(cluster.znodes().storePlan(stored, report.plan().get(), marks))
+                : cluster.setMarks(stored, marks);
+        return isStored ? Optional.of(report) : Optional.empty();
+    }
+
+    /** Returns what {@link #submit} would store in this state, or fails as it would. Writes nothing. */
+    public ApplyReport approve(OperatedCluster cluster, OperationZnodes.Stored stored, Reassignment wanted) {
         if (stored.openPlan().isPresent() && !PlanReport.isStuck(stored)) {
             throw new CommandFailure(Printable.of("plan "
                     + stored.openPlan().get().id() + " has not ended, and a cluster runs one at a time; see it with \""
@@ -70,7 +80,6 @@ public record PlanSubmission(
             warnings.accept(Printable.of("Cannot read " + gap + ", so the moves are not checked against it."));
         });
         SortedSet<Integer> drain = new TreeSet<>(wanted.drain().keySet());
-        BrokerMarks marks = stored.marks().withDrained(drain);
         Optional<Plan> plan = approval.moves().isEmpty()
                 ? Optional.empty()
                 : Optional.of(plan(
@@ -78,13 +87,7 @@ public record PlanSubmission(
                                 Maps.transformValues(cluster.disks(image).values(), Disks::forPlanner))),
                         drain,
                         accepted(approval.moves(), refusing)));
-        boolean isStored = plan.isPresent()
-                ? cluster.await(cluster.znodes().storePlan(stored, plan.get(), marks))
-                : marks.equals(stored.marks()) || cluster.await(cluster.znodes().setMarks(stored, marks));
-        return isStored
-                ? Optional.of(new ApplyReport(
-                        approval, plan, plan.map(each -> PlanRate.read(cluster, each.head())), drain, stored))
-                : Optional.empty();
+        return new ApplyReport(approval, plan, plan.map(each -> PlanRate.read(cluster, each.head())), drain, stored);
     }
 
     /** A partition that refuses writes already risks nothing by a move, unless that lowers its number of replicas. */

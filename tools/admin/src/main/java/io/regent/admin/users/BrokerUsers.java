@@ -4,6 +4,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,11 +38,11 @@ public record BrokerUsers(ClusterClient cluster) implements Users {
     }
 
     @Override
-    public void set(String user, List<String> mechanisms, String password, int iterations) {
-        for (String mechanism : mechanisms) {
+    public void set(String user, Map<String, Integer> iterationsByMechanism, String password) {
+        iterationsByMechanism.forEach((mechanism, iterations) -> {
             ScramCredentialInfo info = new ScramCredentialInfo(ScramMechanism.fromMechanismName(mechanism), iterations);
             alter(new UserScramCredentialUpsertion(user, info, password), "set the " + mechanism);
-        }
+        });
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.regent.admin.users;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
@@ -19,7 +20,7 @@ public interface Users extends AutoCloseable {
     SortedMap<String, List<Credential>> list();
 
     /** Creates or replaces the user's credentials for these mechanisms. */
-    void set(String user, List<String> mechanisms, String password, int iterations);
+    void set(String user, Map<String, Integer> iterationsByMechanism, String password);
 
     /** Deletes these credentials, which must exist. The user's quotas stay. */
     void delete(String user, List<String> mechanisms);

@@ -51,8 +51,10 @@ public record ZooKeeperUsers(OperatedCluster cluster) implements Users {
     }
 
     @Override
-    public void set(String user, List<String> mechanisms, String password, int iterations) {
-        Map<String, String> credentials = ScramCredentials.of(mechanisms, password, iterations);
+    public void set(String user, Map<String, Integer> iterationsByMechanism, String password) {
+        Map<String, String> credentials = new TreeMap<>();
+        iterationsByMechanism.forEach((mechanism, iterations) ->
+                credentials.putAll(ScramCredentials.of(List.of(mechanism), password, iterations)));
         change(user, config -> config.putAll(credentials));
     }
 

@@ -10,6 +10,7 @@ import io.regent.admin.operations.Discovery;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Output;
 import io.regent.cli.common.CommandConfigOption;
+import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.GivenOptions;
 import io.regent.common.Printable;
 import io.regent.local.cluster.ClusterFiles;
@@ -61,6 +62,13 @@ public final class ClientOptions {
 
     public Output output() {
         return new Output(spec.commandLine().getOut(), spec.commandLine().getErr(), json);
+    }
+
+    /** The last line of a preview. */
+    public String previewHint() {
+        return spec.commandLine().getParseResult().hasMatchedOption("--dry-run")
+                ? DryRunOption.HINT
+                : ExecuteOption.HINT;
     }
 
     /** Prints a line on standard error, where it cannot be mistaken for data. Any thread. */

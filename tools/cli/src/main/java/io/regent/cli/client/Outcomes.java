@@ -49,7 +49,7 @@ public final class Outcomes {
     /** Returns the exit code. */
     public int print(ClientOptions options) {
         if (documents.stream().anyMatch(document -> document.get("status").equals(ExecuteOption.PLANNED))) {
-            lines.add(ExecuteOption.HINT);
+            lines.add(options.previewHint());
         }
         options.output().result(lines, Map.of(field, documents));
         failures.forEach(options::warn);

@@ -5,9 +5,11 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.output.Cells;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.TextTable;
 import io.regent.admin.topics.Selection;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,20 +71,31 @@ public final class PartitionChanges {
 
     /** Returns the exit code. */
     public int print(ClientOptions options, String title, List<String> warnings) {
-        Stream<List<String>> paragraphs = Stream.of(
-                List.of(title), table(), warnings, planned().isEmpty() ? List.of() : List.of(ExecuteOption.HINT));
+        List<String> lines = new ArrayList<>(lines(title, warnings));
+        if (!planned().isEmpty()) {
+            lines.addAll(List.of("", options.previewHint()));
+        }
+        options.output().result(lines, document(warnings));
+        errors().stream().limit(Output.MAX_LISTED).forEach(options::warn);
+        return Output.exitCode(errors.isEmpty());
+    }
+
+    public List<String> errors() {
+        return List.copyOf(errors.values());
+    }
+
+    public List<String> lines(String title, List<String> warnings) {
+        return Cells.paragraphs(Stream.of(List.of(title), table(), warnings).filter(lines -> !lines.isEmpty()));
+    }
+
+    public Document document(List<String> warnings) {
         var documents = Maps.transformEntries(
                 rows,
                 (partition, row) -> ImmutableMap.builder()
                         .putAll(row)
                         .put("error", Optional.ofNullable(errors.get(partition)))
                         .buildOrThrow());
-        options.output()
-                .result(
-                        Cells.paragraphs(paragraphs.filter(lines -> !lines.isEmpty())),
-                        ImmutableMap.of("partitions", documents.values(), "warnings", warnings));
-        errors.values().stream().limit(Output.MAX_LISTED).forEach(options::warn);
-        return Output.exitCode(errors.isEmpty());
+        return Document.of("partitions", documents.values()).with("warnings", warnings);
     }
 
     private List<String> table() {

@@ -2,6 +2,7 @@ package io.regent.cli.cluster;
 
 import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
+import io.regent.cli.common.DryRunOption;
 import io.regent.local.cluster.ClusterLock;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
@@ -27,6 +28,9 @@ import picocli.CommandLine.Spec;
 final class KillCommand implements Runnable {
 
     private static final long END_TIMEOUT_MS = 60_000;
+
+    @Mixin
+    private DryRunOption dryRun;
 
     @Mixin
     private ClusterOptions options;
@@ -68,6 +72,14 @@ final class KillCommand implements Runnable {
             if (pids.isEmpty()) {
                 throw new CommandFailure(
                         wanted.contains(new Target.All()) ? "no node is running" : "ZooKeeper is not running");
+            }
+            if (dryRun.isGiven()) {
+                NodePreview.print(
+                        "send " + signal + " to",
+                        pids.keySet(),
+                        cluster,
+                        spec.commandLine().getOut());
+                return;
             }
             // The brokers end first, since a controlled shutdown needs ZooKeeper.
             send(cluster, Maps.filterKeys(pids, NodeName::isBroker));

@@ -1,6 +1,7 @@
 package io.regent.cli.cluster;
 
 import io.regent.admin.connect.ActiveController;
+import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.UnitOptions;
 import io.regent.local.cluster.ClusterLock;
 import io.regent.local.cluster.LocalCluster;
@@ -28,6 +29,9 @@ import picocli.CommandLine.Spec;
             "Dead and paused nodes are started first, then ZooKeeper is restarted, and the controller last. A broker does a controlled shutdown, and is back in all its ISRs before the next one stops."
         })
 final class RestartCommand implements Runnable {
+    @Mixin
+    private DryRunOption dryRun;
+
     @Mixin
     private ClusterOptions options;
 
@@ -58,6 +62,10 @@ final class RestartCommand implements Runnable {
             LocalCluster cluster = options.requireCluster();
             List<NodeName> nodes = Target.resolve(wanted, cluster);
             options.requireZooKeeperFor(nodes, cluster);
+            if (dryRun.isGiven()) {
+                NodePreview.print("restart", nodes, cluster, out);
+                return;
+            }
             List<NodeName> running = nodes.stream()
                     .filter(node -> cluster.stateOf(node) == ProcessState.RUNNING)
                     .toList();

@@ -1,6 +1,7 @@
 package io.regent.cli.cluster;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.cli.common.DryRunOption;
 import io.regent.local.cluster.ClusterLock;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
@@ -20,6 +21,9 @@ import picocli.CommandLine.Spec;
 /** {@code regent cluster start}: starts nodes with their existing data. */
 @Command(name = "start", description = "Start stopped nodes, and wait until they are ready.")
 final class StartCommand implements Runnable {
+    @Mixin
+    private DryRunOption dryRun;
+
     @Mixin
     private ClusterOptions options;
 
@@ -65,8 +69,10 @@ final class StartCommand implements Runnable {
                     case GONE -> dead.add(node);
                 }
             }
-            if (!dead.isEmpty()) {
-                options.requireZooKeeperFor(dead, cluster);
+            options.requireZooKeeperFor(dead, cluster);
+            if (dryRun.isGiven()) {
+                NodePreview.print("start", dead, cluster, out);
+            } else if (!dead.isEmpty()) {
                 start(cluster, dead, out);
             }
         }

@@ -3,6 +3,7 @@ package io.regent.cli.cluster;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Nearest;
 import io.regent.admin.common.Units;
+import io.regent.cli.common.DryRunOption;
 import io.regent.common.Printable;
 import io.regent.local.cluster.ClusterFiles;
 import io.regent.local.cluster.ClusterLock;
@@ -50,6 +51,9 @@ final class UpCommand implements Runnable {
     private static final int MAX_ZOOKEEPERS = 7;
 
     @Mixin
+    private DryRunOption dryRun;
+
+    @Mixin
     private ClusterOptions options;
 
     @Option(names = "--brokers", paramLabel = "N", description = "Number of brokers (default: 3).")
@@ -91,13 +95,13 @@ final class UpCommand implements Runnable {
     @Override
     public void run() {
         PrintWriter out = spec.commandLine().getOut();
+        if (dryRun.isGiven()) {
+            preview(out);
+            return;
+        }
         try (ClusterLock lock = ClusterLock.take(options.files())) {
             Optional<LocalCluster> known = options.cluster();
-            checkSecurity(known.isPresent(), out);
-            ClusterState wanted = layout(known.map(LocalCluster::state).orElse(DEFAULT));
-            known.map(LocalCluster::state)
-                    .filter(ClusterState::hasZooKeeper)
-                    .ifPresent(stored -> requireSameServers(stored, wanted));
+            ClusterState wanted = wanted(known, out);
             LocalCluster cluster = known.filter(UpCommand::hasRunningNode)
                     .map(running -> complete(running, wanted, out))
                     .orElseGet(() -> startStopped(known.map(LocalCluster::state), wanted, out));
@@ -109,6 +113,35 @@ final class UpCommand implements Runnable {
             table.nextSteps(options::suggest).forEach(out::println);
         }
         ClassArchive.prepareInBackground(out::println);
+    }
+
+    /** Takes no lock, which would create the directory. */
+    private void preview(PrintWriter out) {
+        Optional<LocalCluster> known = options.cluster();
+        ClusterState wanted = wanted(known, out);
+        Optional<LocalCluster> running = known.filter(UpCommand::hasRunningNode);
+        LocalCluster cluster = running.orElseGet(() -> options.of(options.files(), wanted));
+        List<NodeName> missing = running.isPresent() ? missingNodes(cluster, wanted) : cluster.nodes();
+        cluster.requireFreePorts(missing);
+        if (known.isEmpty()) {
+            SettingsCheck.ofNewCluster(wanted.brokerPorts().size(), overrides, secure)
+                    .forEach(spec.commandLine().getErr()::println);
+        } else if (running.isEmpty()) {
+            ClusterOverrides kept =
+                    ClusterOverrides.read(options.files(), known.get().state(), wanted);
+            warn(options.files(), wanted, kept, kept.with(overrides, resets));
+        }
+        NodePreview.print(known.isPresent() ? "start" : "create and start", missing, cluster, out);
+    }
+
+    /** @throws CommandFailure if the options do not fit the known cluster */
+    private ClusterState wanted(Optional<LocalCluster> known, PrintWriter out) {
+        checkSecurity(known.isPresent(), out);
+        ClusterState wanted = layout(known.map(LocalCluster::state).orElse(DEFAULT));
+        known.map(LocalCluster::state)
+                .filter(ClusterState::hasZooKeeper)
+                .ifPresent(stored -> requireSameServers(stored, wanted));
+        return wanted;
     }
 
     /** A cluster is secured when it is created, or never: its znodes have ACLs from the start. */
@@ -168,8 +201,8 @@ final class UpCommand implements Runnable {
         return cluster.nodes().stream().anyMatch(node -> cluster.stateOf(node).alive());
     }
 
-    /** Starts the missing nodes of a running cluster. Such a cluster is not changed, so the options must match it. */
-    private LocalCluster complete(LocalCluster running, ClusterState wanted, PrintWriter out) {
+    /** A running cluster is not changed, so the options must match it. */
+    private List<NodeName> missingNodes(LocalCluster running, ClusterState wanted) {
         ClusterState state = running.state();
         boolean same = wanted.brokerPorts().equals(state.brokerPorts())
                 && wanted.zooKeeperPorts().equals(state.zooKeeperPorts())
@@ -182,9 +215,14 @@ final class UpCommand implements Runnable {
                             + " (" + state.brokerPorts().size() + " brokers at " + running.bootstrap()
                             + "): stop it first, or choose another --dir");
         }
-        List<NodeName> missing = running.nodes().stream()
+        return running.nodes().stream()
                 .filter(node -> !running.stateOf(node).alive())
                 .toList();
+    }
+
+    /** Starts the missing nodes of a running cluster. */
+    private LocalCluster complete(LocalCluster running, ClusterState wanted, PrintWriter out) {
+        List<NodeName> missing = missingNodes(running, wanted);
         if (missing.isEmpty()) {
             out.println("The cluster in " + running.files().directory() + " is already running.");
         } else {

@@ -5,6 +5,7 @@ import io.regent.admin.connect.ClusterClient;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.Outcomes;
 import io.regent.cli.client.RequestTimeout;
+import io.regent.cli.common.DryRunOption;
 import io.regent.metadata.Feature;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +20,6 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** What {@code regent feature enable} and {@code disable} share. */
@@ -67,8 +67,8 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "The features: group.version, streams.version.")
     private List<String> names;
 
-    @Option(names = "--dry-run", description = "Only check whether the controller would agree.")
-    private boolean dryRun;
+    @Mixin
+    private DryRunOption dryRun;
 
     @Mixin
     private ClientOptions options;
@@ -95,7 +95,7 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
                     FeatureListCommand.read(cluster).finalizedFeatures().keySet());
             otherEnabled.removeAll(updates.keySet());
             Map<String, KafkaFuture<Void>> results = cluster.admin()
-                    .updateFeatures(updates, new UpdateFeaturesOptions().validateOnly(dryRun))
+                    .updateFeatures(updates, new UpdateFeaturesOptions().validateOnly(dryRun.isGiven()))
                     .values();
             Outcomes outcomes = new Outcomes("features");
             String status = verb + "d";
@@ -104,16 +104,14 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
                     cluster.await(results.get(name), verb + " " + name);
                     outcomes.add(
                             name,
-                            dryRun ? "possible" : status,
-                            "The feature " + name + (dryRun ? " can be " : " is ") + status + ".",
+                            dryRun.isGiven() ? "possible" : status,
+                            "The feature " + name + (dryRun.isGiven() ? " can be " : " is ") + status + ".",
                             Map.of());
                 } catch (CommandFailure e) {
                     outcomes.fail(name, e.getMessage() + hint(cluster, e));
                 }
             }
-            if (!dryRun) {
-                outcomes.concludeIfSuccessful(consequence(otherEnabled));
-            }
+            outcomes.concludeIfSuccessful(dryRun.isGiven() ? DryRunOption.HINT : consequence(otherEnabled));
             return outcomes.print(options);
         }
     }

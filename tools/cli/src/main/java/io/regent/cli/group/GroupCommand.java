@@ -8,11 +8,13 @@ import picocli.CommandLine.Spec;
 /** The {@code regent group} command: only a parent of the others. */
 @Command(
         name = "group",
-        description = "Show consumer groups with their lag, reset their offsets, and delete them.",
+        description = "Show consumer groups with their lag, reset, save and restore their offsets, and delete them.",
         subcommands = {
             GroupListCommand.class,
             GroupDescribeCommand.class,
             GroupResetCommand.class,
+            GroupSaveCommand.class,
+            GroupRestoreCommand.class,
             GroupDeleteCommand.class
         })
 public final class GroupCommand implements Runnable {

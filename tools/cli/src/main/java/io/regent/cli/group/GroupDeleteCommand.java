@@ -104,12 +104,13 @@ final class GroupDeleteCommand implements Callable<Integer> {
         boolean affectsMembers = topics.isEmpty()
                 || group.partitions().stream()
                         .anyMatch(position -> position.member().isPresent() && offsets.containsKey(position.id()));
-        if (affectsMembers && group.whyInUse().isPresent()) {
-            throw new CommandFailure(group.whyInUse().get());
+        if (affectsMembers) {
+            group.requireUnused();
         }
         String count = Units.count(offsets.size(), "committed offset");
         String subject = topics.isEmpty() ? "group " + name + " with " + count : count + " of group " + name;
         if (execute.isGiven()) {
+            options.output().note("Deleting " + subject + ".");
             send(cluster, name, offsets.keySet(), subject);
         }
         List<String> lines =

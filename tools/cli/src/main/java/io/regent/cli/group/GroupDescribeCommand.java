@@ -34,11 +34,12 @@ final class GroupDescribeCommand implements Runnable {
             options.output()
                     .result(
                             groups.isEmpty()
-                                    ? List.of("There are no groups.")
+                                    ? List.of("No group was found that this user may describe.")
                                     : Cells.paragraphs(groups.stream().map(GroupReport::lines)),
                             Map.of(
                                     "groups",
                                     groups.stream().map(GroupReport::document).toList()));
+            groups.forEach(group -> group.warning().ifPresent(options::warn));
         }
     }
 }

@@ -39,6 +39,7 @@ final class GroupListCommand implements Runnable {
                             Map.of(
                                     "groups",
                                     groups.stream().map(GroupReport::summary).toList()));
+            groups.forEach(group -> group.warning().ifPresent(options::warn));
         }
     }
 }

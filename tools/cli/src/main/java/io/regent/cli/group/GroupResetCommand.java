@@ -7,13 +7,11 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.groups.GroupReader;
 import io.regent.admin.groups.GroupReport;
-import io.regent.admin.output.Document;
 import io.regent.admin.topics.LogRanges;
 import io.regent.admin.topics.Selection;
 import io.regent.admin.topics.TimeSearch;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.ExecuteOption;
-import io.regent.cli.client.PartitionChanges;
 import io.regent.cli.client.Position;
 import io.regent.cli.client.RequestTimeout;
 import io.regent.cli.client.SelectionConverter;
@@ -24,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -80,27 +77,27 @@ final class GroupResetCommand implements Callable<Integer> {
             throw new CommandFailure("the name of the group is empty");
         }
         try (ClusterClient cluster = options.connect(timeout.get())) {
-            Optional<GroupReport> group = topics.isEmpty()
-                            || GroupReader.existing(cluster, List.of(name)).contains(name)
-                    ? Optional.of(GroupReader.read(cluster, List.of(name), options::warn)
-                            .getFirst())
-                    : Optional.empty();
-            Optional<String> inUse = group.flatMap(GroupReport::whyInUse);
-            if (inUse.isPresent() && execute.isGiven()) {
-                throw new CommandFailure(inUse.get());
+            List<GroupReport> found = topics.isEmpty()
+                    ? GroupReader.read(cluster, List.of(name), options::warn)
+                    : GroupReader.readExisting(cluster, List.of(name), options::warn);
+            Optional<GroupReport> group = found.stream().findFirst();
+            if (execute.isGiven()) {
+                found.forEach(GroupReport::requireUnused);
             }
-            List<String> warnings = group.isEmpty()
-                    ? List.of("The group is new: none of this name was found.")
-                    : inUse.map(reason -> "The reset is not possible yet: " + reason + ".").stream()
-                            .toList();
-            return reset(
-                            cluster,
-                            LogRanges.read(cluster, partitions(cluster, group)),
-                            group.map(GroupReport::commits).orElse(Map.of()))
+            LogRanges logs = LogRanges.read(cluster, partitions(cluster, group));
+            Map<TopicPartition, Long> commits = group.map(GroupReport::commits).orElse(Map.of());
+            Map<TopicPartition, Long> targets = to == null
+                    ? shifted(logs, commits)
+                    : to.startIn(logs, new TimeSearch(cluster, timeout.get(), options::warn), Instant.now());
+            GroupChange change = new GroupChange(name, group, logs.ends(), targets);
+            if (execute.isGiven()) {
+                change.execute(cluster, options.output());
+            }
+            return change.changes()
                     .print(
                             options,
                             "Reset of group " + name + (to == null ? " by " + by : " to " + to.text()) + ":",
-                            warnings);
+                            change.warnings());
         }
     }
 
@@ -116,33 +113,6 @@ final class GroupResetCommand implements Callable<Integer> {
             throw new CommandFailure("group " + name + " has no offsets; name a topic with --topic");
         }
         return consumed;
-    }
-
-    private PartitionChanges reset(ClusterClient cluster, LogRanges logs, Map<TopicPartition, Long> commits) {
-        Map<TopicPartition, Long> targets = to == null
-                ? shifted(logs, commits)
-                : to.startIn(logs, new TimeSearch(cluster, timeout.get(), options::warn), Instant.now());
-        PartitionChanges changes = new PartitionChanges();
-        logs.ends().forEach((partition, end) -> {
-            Optional<Long> old = Optional.ofNullable(commits.get(partition));
-            Optional<Long> target = Optional.ofNullable(targets.get(partition));
-            changes.add(
-                    partition,
-                    !target.equals(old),
-                    Document.of("oldOffset", old)
-                            .with("newOffset", target)
-                            .with("newLag", target.map(offset -> end - offset)));
-        });
-        if (execute.isGiven() && !changes.planned().isEmpty()) {
-            var result = cluster.admin()
-                    .alterConsumerGroupOffsets(
-                            name,
-                            Maps.toMap(changes.planned(), partition -> new OffsetAndMetadata(targets.get(partition))));
-            changes.complete(
-                    "reset",
-                    partition -> cluster.await(result.partitionResult(partition), "reset the offset of " + partition));
-        }
-        return changes;
     }
 
     private Map<TopicPartition, Long> shifted(LogRanges logs, Map<TopicPartition, Long> commits) {

@@ -11,6 +11,7 @@ import io.regent.admin.output.Output;
 import io.regent.admin.output.ProgressLine;
 import io.regent.cli.client.BrokerIds;
 import io.regent.cli.client.ClientOptions;
+import io.regent.cli.common.DryRunOption;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
@@ -45,6 +46,9 @@ final class EnterCommand implements Callable<Integer> {
     private TimeoutOption timeout;
 
     @Mixin
+    private DryRunOption dryRun;
+
+    @Mixin
     private ClientOptions access;
 
     private record Attempt(StopVerdict verdict, BrokerMarks before) {}
@@ -55,6 +59,9 @@ final class EnterCommand implements Callable<Integer> {
         try (OperatedCluster cluster = access.openZooKeeper()) {
             Polling polling = timeout.start(output);
             requireRegentController(cluster.readAfterTakeover(output));
+            if (dryRun.isGiven()) {
+                return preview(cluster, output);
+            }
             Attempt attempt = cluster.update(
                     stored -> checkAndMark(stored, cluster).map(found -> new Attempt(found, stored.marks())));
             StopVerdict verdict = attempt.verdict();
@@ -81,6 +88,17 @@ final class EnterCommand implements Callable<Integer> {
             output.result(lines(handover), document(verdict, true, handover));
             return Output.exitCode(handover.pending().isEmpty());
         }
+    }
+
+    private int preview(OperatedCluster cluster, Output output) {
+        StopVerdict verdict = StopVerdict.read(brokers.get(), cluster.read(), cluster);
+        if (!admits(verdict)) {
+            return refuse(verdict, output);
+        }
+        List<String> lines = new ArrayList<>(verdict.lines());
+        lines.add("Would put " + Output.brokers(brokers.get()) + " into maintenance, and move the leaders away.");
+        dryRun.print(output, lines, document(verdict, false, new Handover(List.of(), List.of())));
+        return Output.exitCode(true);
     }
 
     private static int refuse(StopVerdict verdict, Output output) {

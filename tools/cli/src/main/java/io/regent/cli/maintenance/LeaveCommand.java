@@ -9,10 +9,12 @@ import io.regent.admin.maintenance.Recovery;
 import io.regent.admin.operations.ClusterBrokers;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.Polling;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.ProgressLine;
 import io.regent.cli.client.BrokerIds;
 import io.regent.cli.client.ClientOptions;
+import io.regent.cli.common.DryRunOption;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ClusterImage;
@@ -47,6 +49,9 @@ final class LeaveCommand implements Callable<Integer> {
     private TimeoutOption timeout;
 
     @Mixin
+    private DryRunOption dryRun;
+
+    @Mixin
     private ClientOptions access;
 
     @Override
@@ -54,6 +59,10 @@ final class LeaveCommand implements Callable<Integer> {
         Output output = access.output();
         SortedSet<Integer> ids = brokers.get();
         try (OperatedCluster cluster = access.openZooKeeper()) {
+            if (dryRun.isGiven()) {
+                preview(ids, cluster, output);
+                return Output.exitCode(true);
+            }
             Polling polling = timeout.start(output);
             Set<Integer> released = cluster.update(stored -> unmark(ids, stored, cluster));
             // A drained broker may be retired, and has nothing to return to.
@@ -73,18 +82,39 @@ final class LeaveCommand implements Callable<Integer> {
         }
     }
 
+    private void preview(SortedSet<Integer> ids, OperatedCluster cluster, Output output) {
+        BrokerMarks marks = cluster.read().marks();
+        Set<Integer> released = toRelease(ids, marks, cluster);
+        List<String> lines = new ArrayList<>();
+        for (int id : ids) {
+            if (marks.maintenance().containsKey(id)) {
+                lines.add("Would end the maintenance of broker " + id + ".");
+            }
+            lines.add(
+                    released.contains(id)
+                            ? "Would release the drained broker " + id + "."
+                            : "Would let broker " + id + " lead its partitions once it is in sync.");
+        }
+        dryRun.print(output, lines, Document.of("brokers", ids).with("released", released));
+    }
+
     /** Removes the marks. Returns the drained brokers that were released, or empty after a write conflict. */
     private static Optional<Set<Integer>> unmark(
             SortedSet<Integer> ids, OperationZnodes.Stored stored, OperatedCluster cluster) {
-        BrokerMarks marks = stored.marks();
+        Set<Integer> released = toRelease(ids, stored.marks(), cluster);
+        return cluster.setMarks(stored, stored.marks().withoutMaintenance(ids).withoutDrained(released))
+                ? Optional.of(released)
+                : Optional.empty();
+    }
+
+    /** @throws CommandFailure if a broker is unknown */
+    private static Set<Integer> toRelease(SortedSet<Integer> ids, BrokerMarks marks, OperatedCluster cluster) {
         Set<Integer> unmarked = Sets.difference(ids, marks.maintenance().keySet());
         Set<Integer> released = Sets.intersection(unmarked, Sets.difference(marks.drained(), marks.leftMaintenance()));
         if (!released.equals(unmarked)) {
             ClusterBrokers.requireKnown(ids, cluster.image(marks));
         }
-        return cluster.setMarks(stored, marks.withoutMaintenance(ids).withoutDrained(released))
-                ? Optional.of(released)
-                : Optional.empty();
+        return released;
     }
 
     /** The command still waits for these replicas, since a plan, healing or a restart may restore them. */

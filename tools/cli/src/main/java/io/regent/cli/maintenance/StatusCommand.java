@@ -105,8 +105,14 @@ final class StatusCommand implements Runnable {
     private static List<String> lines(OperationZnodes.Stored stored, List<Row> rows) {
         Set<Integer> marked = stored.marks().maintenance().keySet();
         List<String> lines = new ArrayList<>();
-        lines.add(
-                marked.isEmpty() ? "No broker is in maintenance." : "In maintenance: " + Output.brokers(marked) + ".");
+        if (stored.marksZnode().isUnreadable()) {
+            lines.add("It is unknown which brokers are in maintenance or drained.");
+        } else {
+            lines.add(
+                    marked.isEmpty()
+                            ? "No broker is in maintenance."
+                            : "In maintenance: " + Output.brokers(marked) + ".");
+        }
         TextTable table = new TextTable("BROKER", "STATE", "MAINTENANCE", "DRAINED", "REPLICAS", "IN SYNC", "LEADERS");
         rows.forEach(row -> table.row(row.cells()));
         lines.addAll(table.lines());

@@ -2,6 +2,7 @@ package io.regent.cli.migrate;
 
 import com.google.common.base.Joiner;
 import io.regent.admin.output.Output;
+import io.regent.cli.common.DryRunOption;
 import io.regent.migration.DirectoryLocks;
 import io.regent.migration.DurableFiles;
 import io.regent.migration.Export;
@@ -53,6 +54,9 @@ final class ApplyCommand extends StepCommand {
     private Path target;
 
     @Mixin
+    private DryRunOption dryRun;
+
+    @Mixin
     private NodeOptions nodeOptions;
 
     @Option(
@@ -89,6 +93,13 @@ final class ApplyCommand extends StepCommand {
             checkCurrent(old, export.header(), output, report);
             if (report.hasErrors()) {
                 return report.refuse(output);
+            }
+            if (dryRun.isGiven()) {
+                report.count(export.snapshot());
+                return report.print(
+                        output,
+                        "Would prepare " + Joiner.on(", ").join(node.directories()) + ", and write " + target + ". "
+                                + DryRunOption.HINT);
             }
             output.note("Preparing " + Joiner.on(", ").join(node.directories()));
             locks.deleteAllOnClose();

@@ -2,6 +2,7 @@ package io.regent.cli.migrate;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.output.Output;
+import io.regent.cli.common.DryRunOption;
 import io.regent.migration.DurableFiles;
 import io.regent.migration.Export;
 import io.regent.migration.MetadataRecords;
@@ -48,6 +49,9 @@ final class ExportCommand extends StepCommand {
     private Path target;
 
     @Mixin
+    private DryRunOption dryRun;
+
+    @Mixin
     private SecretsOption secrets;
 
     @Override
@@ -65,6 +69,12 @@ final class ExportCommand extends StepCommand {
         }
         if (report.hasErrors()) {
             return report.refuse(output);
+        }
+        if (dryRun.isGiven()) {
+            report.count(records.snapshot());
+            return report.print(
+                    output,
+                    (earlier.isPresent() ? "Would replace " : "Would write ") + target + ". " + DryRunOption.HINT);
         }
         output.note("Writing " + target);
         // With the same password, a repeated export fits the hosts that are prepared already.

@@ -2,6 +2,7 @@ package io.regent.cli.migrate;
 
 import com.google.common.base.Joiner;
 import io.regent.admin.output.Output;
+import io.regent.cli.common.DryRunOption;
 import io.regent.migration.DirectoryLocks;
 import io.regent.migration.KRaftNode;
 import io.regent.migration.NodeDirectories;
@@ -15,6 +16,9 @@ import picocli.CommandLine.Mixin;
 @Command(name = "undo", description = "Restore the directories of one node, as long as Kafka 4 has not started there.")
 final class UndoCommand extends StepCommand {
     @Mixin
+    private DryRunOption dryRun;
+
+    @Mixin
     private NodeOptions nodeOptions;
 
     @Override
@@ -27,6 +31,13 @@ final class UndoCommand extends StepCommand {
             if (report.hasErrors()) {
                 return report.refuse(output);
             }
+            String places = Joiner.on(", ").join(node.directories());
+            String nothing = "There is nothing to undo in " + places + ".";
+            if (dryRun.isGiven()) {
+                return report.print(
+                        output,
+                        directories.isPrepared() ? "Would restore " + places + ". " + DryRunOption.HINT : nothing);
+            }
             locks.deleteAllOnClose();
             for (NodeDirectories.Step step : directories.undoSteps()) {
                 step.run();
@@ -36,7 +47,7 @@ final class UndoCommand extends StepCommand {
                     directories.isPrepared()
                             ? "Node " + node.id()
                                     + " is as it was before. Start the old brokers only when all of them are."
-                            : "There is nothing to undo in " + Joiner.on(", ").join(node.directories()) + ".");
+                            : nothing);
         }
     }
 }

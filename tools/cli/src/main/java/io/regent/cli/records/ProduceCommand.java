@@ -16,6 +16,7 @@ import io.regent.admin.output.Output;
 import io.regent.broker.metadata.TopicMetadata;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
+import io.regent.cli.common.DryRunOption;
 import io.regent.local.process.CleanUp;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +29,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -135,6 +138,9 @@ public final class ProduceCommand implements Callable<Integer> {
     private boolean raw;
 
     @Mixin
+    private DryRunOption dryRun;
+
+    @Mixin
     private ClientOptions options;
 
     @Mixin
@@ -155,7 +161,7 @@ public final class ProduceCommand implements Callable<Integer> {
         Message.Parser format = withOptions(format());
         Message.Parser parser;
         Destination destination;
-        Producer<byte[], byte[]> producer;
+        Optional<Producer<byte[], byte[]>> producer;
         try (ClusterClient cluster = options.connect(timeout.get())) {
             TopicMetadata metadata = cluster.topic(topic);
             if (partition != null) {
@@ -163,13 +169,31 @@ public final class ProduceCommand implements Callable<Integer> {
             }
             parser = withinTopic(format, metadata.partitionCount());
             destination = cluster.destination();
-            producer = newProducer(cluster);
+            producer = dryRun.isGiven() ? Optional.empty() : Optional.of(newProducer(cluster));
         }
         if (Home.readsFromTerminal()) {
             options.warn("type one record per line; Ctrl-D ends the input");
         }
         Deliveries deliveries = new Deliveries(options::warn);
-        CompletableFuture<Boolean> input = Background.start(() -> send(parser, producer, deliveries));
+        boolean hasReadAll =
+                producer.isPresent() ? write(parser, producer.get(), deliveries) : count(parser, deliveries);
+        return report(deliveries, hasReadAll, destination);
+    }
+
+    private boolean count(Message.Parser parser, Deliveries deliveries) {
+        try {
+            return send(parser, (record, callback) -> callback.onCompletion(null, null), deliveries);
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read standard input: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns whether all input was read. */
+    private boolean write(Message.Parser parser, Producer<byte[], byte[]> producer, Deliveries deliveries) {
+        BiConsumer<ProducerRecord<byte[], byte[]>, Callback> sink = (record, callback) -> {
+            var unused = producer.send(record, callback);
+        };
+        CompletableFuture<Boolean> input = Background.start(() -> send(parser, sink, deliveries));
         // After Ctrl-C, too, the lines that were read are delivered.
         try (CleanUp flush =
                 new CleanUp("produce-flush", () -> producer.close(timeout.get().plus(CLOSE_MARGIN)))) {
@@ -179,7 +203,7 @@ public final class ProduceCommand implements Callable<Integer> {
                 producer.close(Duration.ZERO);
             }
         }
-        return report(deliveries, input.state() == Future.State.SUCCESS && input.join(), destination);
+        return input.state() == Future.State.SUCCESS && input.join();
     }
 
     private Message.Parser format() {
@@ -289,7 +313,8 @@ public final class ProduceCommand implements Callable<Integer> {
      * Runs on a thread of its own, so that a failure ends the command while the input is silent. Returns whether all
      * input was read.
      */
-    private boolean send(Message.Parser parser, Producer<byte[], byte[]> producer, Deliveries deliveries)
+    private boolean send(
+            Message.Parser parser, BiConsumer<ProducerRecord<byte[], byte[]>, Callback> sink, Deliveries deliveries)
             throws IOException {
         LineReader lines = new LineReader(in, MAX_LINE_BYTES, raw);
         boolean hasFields = fromJson || parseKey || parseHeaders || separator != null;
@@ -305,7 +330,7 @@ public final class ProduceCommand implements Callable<Integer> {
                 }
                 if (line.length > 0 || !hasFields) {
                     Message message = parser.parse(line);
-                    var unused = producer.send(
+                    sink.accept(
                             new ProducerRecord<>(
                                     topic,
                                     message.partition().orElse(null),
@@ -337,10 +362,11 @@ public final class ProduceCommand implements Callable<Integer> {
                         + (notWritten == 1 ? " was" : " were") + " not written"
                         + (hasReadAll ? "" : ", and further input was not read")
                         + cause.map(text -> ": " + text).orElse(""));
-        options.output()
-                .result(
-                        List.of("Wrote " + Units.count(written, "record") + " to " + topic + "."),
-                        ImmutableMap.of("topic", topic, "written", written, "notWritten", notWritten, "error", error));
+        dryRun.print(
+                options.output(),
+                List.of((dryRun.isGiven() ? "Would write " : "Wrote ") + Units.count(written, "record") + " to " + topic
+                        + "."),
+                ImmutableMap.of("topic", topic, "written", written, "notWritten", notWritten, "error", error));
         error.ifPresent(options::warn);
         return Output.exitCode(error.isEmpty());
     }

@@ -10,6 +10,7 @@ import io.regent.admin.replicas.PlanSubmission;
 import io.regent.admin.replicas.Reassignment;
 import io.regent.admin.replicas.ReassignmentReader;
 import io.regent.cli.client.ClientOptions;
+import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.UnitOptions;
 import io.regent.metadata.PlanHead;
 import java.nio.file.Path;
@@ -63,6 +64,9 @@ final class ApplyCommand implements Callable<Integer> {
     private RiskOptions risks;
 
     @Mixin
+    private DryRunOption dryRun;
+
+    @Mixin
     private ClientOptions access;
 
     @Spec
@@ -81,6 +85,12 @@ final class ApplyCommand implements Callable<Integer> {
                 output::note,
                 name -> CommandLines.replicas(spec, name));
         try (OperatedCluster cluster = access.openZooKeeper()) {
+            if (dryRun.isGiven()) {
+                ApplyReport preview = submission.approve(cluster, cluster.read(), wanted);
+                dryRun.print(output, preview.previewLines(), preview.previewDocument());
+                return exitCode(
+                        preview.approval().isComplete() || preview.plan().isPresent());
+            }
             ApplyReport report = submission.submit(cluster, wanted);
             Optional<String> planId = report.plan().map(plan -> plan.head().id());
             boolean isComplete = report.approval().isComplete();

@@ -6,6 +6,7 @@ import io.regent.admin.operations.PlanWatch;
 import io.regent.admin.output.Output;
 import io.regent.admin.replicas.PlanControl;
 import io.regent.cli.client.ClientOptions;
+import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.UnitOptions;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.PlanHead;
@@ -25,6 +26,9 @@ import picocli.CommandLine.Option;
             "Returns when the controller has removed the plan's throttles. Drained brokers stay drained."
         })
 final class CancelCommand implements Callable<Integer> {
+    @Mixin
+    private DryRunOption dryRun;
+
     @Mixin
     private ClientOptions access;
 
@@ -46,6 +50,14 @@ final class CancelCommand implements Callable<Integer> {
     public Integer call() {
         Output output = access.output();
         try (OperatedCluster cluster = access.openZooKeeper()) {
+            if (dryRun.isGiven()) {
+                PlanPreview.print(
+                        cluster,
+                        dryRun,
+                        output,
+                        head -> "Would cancel plan " + head.id() + ", and revert its running moves.");
+                return Output.exitCode(true);
+            }
             Optional<PlanHead> cancelled = PlanControl.change(
                     cluster,
                     head -> head.withCommand(PlanHead.Command.CANCEL)

@@ -11,6 +11,7 @@ import io.regent.cli.client.BrokerIds;
 import io.regent.common.Printable;
 import io.regent.controller.core.planner.Goal;
 import io.regent.controller.core.planner.Layout;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -131,8 +132,7 @@ final class GoalOptions {
 
     /** @throws CommandFailure if a pattern matches no topic of the layout */
     Goal goal(Layout layout) {
-        Set<String> names =
-                layout.partitions().stream().map(each -> each.id().topic()).collect(Collectors.toSet());
+        Set<String> names = topicsOf(layout);
         requireMatch("--topics", topics, names);
         requireMatch("--exclude-topics", excluded, names);
         Set<String> selected = names.stream().filter(selection()).collect(Collectors.toSet());
@@ -145,6 +145,31 @@ final class GoalOptions {
                 asksForChange && !rebalance,
                 balancesCluster,
                 successors());
+    }
+
+    /** The topics that {@code --exclude-topics} matches, by name. */
+    List<String> excluded(Layout layout) {
+        return excluded == null
+                ? List.of()
+                : topicsOf(layout).stream()
+                        .filter(compile("--exclude-topics", excluded))
+                        .sorted()
+                        .toList();
+    }
+
+    List<String> warnings(Layout layout) {
+        List<String> warnings = new ArrayList<>();
+        if (topics != null) {
+            warnings.addAll(PatternDoubts.of("--topics", topics, topicsOf(layout)));
+        }
+        if (excluded != null) {
+            warnings.addAll(PatternDoubts.of("--exclude-topics", excluded, topicsOf(layout)));
+        }
+        return warnings;
+    }
+
+    private static Set<String> topicsOf(Layout layout) {
+        return layout.partitions().stream().map(each -> each.id().topic()).collect(Collectors.toSet());
     }
 
     private Map<Integer, Integer> successors() {

@@ -4,6 +4,7 @@ import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.PlanReport;
 import io.regent.admin.replicas.PlanControl;
 import io.regent.cli.client.ClientOptions;
+import io.regent.cli.common.DryRunOption;
 import io.regent.metadata.PlanHead;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -12,11 +13,23 @@ import picocli.CommandLine.Mixin;
 @Command(name = "pause", description = "Let no further move of the plan begin. Running moves finish.")
 final class PauseCommand implements Runnable {
     @Mixin
+    private DryRunOption dryRun;
+
+    @Mixin
     private ClientOptions access;
 
     @Override
     public void run() {
         try (OperatedCluster cluster = access.openZooKeeper()) {
+            if (dryRun.isGiven()) {
+                PlanPreview.print(
+                        cluster,
+                        dryRun,
+                        access.output(),
+                        head -> "Would pause plan "
+                                + PlanControl.requireNotCancelled(head).id() + ".");
+                return;
+            }
             String outcome = PlanControl.change(
                             cluster,
                             head -> PlanControl.requireNotCancelled(head).withCommand(PlanHead.Command.PAUSE))

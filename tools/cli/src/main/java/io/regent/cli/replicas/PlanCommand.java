@@ -68,7 +68,12 @@ final class PlanCommand implements Callable<Integer> {
             PlanWriter.write(out, proposal.moves(), loaded.drain());
         }
         ProposalReport report = new ProposalReport(
-                loaded, goal, proposal, bytesPerSecond, Optional.ofNullable(out).map(this::saved));
+                loaded,
+                goal,
+                goals.excluded(loaded.layout()),
+                proposal,
+                bytesPerSecond,
+                Optional.ofNullable(out).map(this::saved));
         access.output().result(report.lines(), report.document());
         return report.meetsGoal() ? spec.exitCodeOnSuccess() : spec.exitCodeOnExecutionException();
     }
@@ -99,6 +104,7 @@ final class PlanCommand implements Callable<Integer> {
     private PlanInput load() {
         PlanInput found = source.load(access, goals.drain(), goals.measure());
         List<String> warnings = new ArrayList<>(found.warnings());
+        warnings.addAll(goals.warnings(found.layout()));
         risks.accepted().forEach(risk -> warnings.add("It is accepted that " + risk.consequence() + "."));
         return new PlanInput(
                 goals.emptyingReplaced(found.layout()).accepting(risks.accepted()), found.drain(), warnings);

@@ -30,9 +30,16 @@ import java.util.function.Function;
 /**
  * A plan that has just been made, as text and as JSON. Pure.
  *
+ * @param excluded the topics of {@code --exclude-topics}
  * @param saved empty for a dry run
  */
-record ProposalReport(PlanInput source, Goal goal, Proposal proposal, long bytesPerSecond, Optional<Saved> saved) {
+record ProposalReport(
+        PlanInput source,
+        Goal goal,
+        List<String> excluded,
+        Proposal proposal,
+        long bytesPerSecond,
+        Optional<Saved> saved) {
     /** Enough to recognize the topics; the JSON has all. */
     private static final int MAX_EXAMPLES = 5;
 
@@ -64,6 +71,10 @@ record ProposalReport(PlanInput source, Goal goal, Proposal proposal, long bytes
         }
         if (!source.drain().isEmpty()) {
             lines.add("Drains:  " + Output.brokers(source.drain()));
+        }
+        if (!excluded.isEmpty()) {
+            lines.add("Excluded: " + Units.count(excluded.size(), "topic"));
+            lines.addAll(Output.listed(excluded, excluded.size(), Function.identity()));
         }
         warnings().forEach(warning -> lines.add("Warning: " + warning));
         for (Proposal.Problem problem : proposal.problems()) {
@@ -169,6 +180,7 @@ record ProposalReport(PlanInput source, Goal goal, Proposal proposal, long bytes
                 .put("bytesPerSecond", bytesPerSecond)
                 .put("seconds", ifSized(proposal.seconds(bytesPerSecond)))
                 .put("drain", source.drain())
+                .put("excludedTopics", excluded)
                 .put(
                         "brokers",
                         proposal.brokers().keySet().stream()

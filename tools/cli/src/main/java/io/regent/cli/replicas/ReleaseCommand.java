@@ -6,6 +6,7 @@ import io.regent.admin.operations.ClusterBrokers;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.cli.client.BrokerIds;
 import io.regent.cli.client.ClientOptions;
+import io.regent.cli.common.DryRunOption;
 import io.regent.metadata.BrokerMarks;
 import java.util.List;
 import java.util.SortedSet;
@@ -19,25 +20,30 @@ final class ReleaseCommand implements Runnable {
     private BrokerIds brokers;
 
     @Mixin
+    private DryRunOption dryRun;
+
+    @Mixin
     private ClientOptions access;
 
     @Override
     public void run() {
         SortedSet<Integer> ids = brokers.get();
         try (OperatedCluster cluster = access.openZooKeeper()) {
-            BrokerMarks before = ClusterBrokers.release(ids, cluster);
+            BrokerMarks before = dryRun.isGiven()
+                    ? ClusterBrokers.requireReleasable(ids, cluster.read().marks(), cluster)
+                    : ClusterBrokers.release(ids, cluster);
+            String released = dryRun.isGiven() ? " would be released." : " is released, and may get new replicas.";
             List<String> lines = ids.stream()
-                    .map(id -> "Broker " + id
-                            + (before.isDrained(id) ? " is released, and may get new replicas." : " is not drained."))
+                    .map(id -> "Broker " + id + (before.isDrained(id) ? released : " is not drained."))
                     .toList();
-            access.output()
-                    .result(
-                            lines,
-                            ImmutableMap.of(
-                                    "released",
-                                    Sets.intersection(ids, before.drained()),
-                                    "drained",
-                                    before.withoutDrained(ids).drained()));
+            dryRun.print(
+                    access.output(),
+                    lines,
+                    ImmutableMap.of(
+                            "released",
+                            Sets.intersection(ids, before.drained()),
+                            "drained",
+                            before.withoutDrained(ids).drained()));
         }
     }
 }

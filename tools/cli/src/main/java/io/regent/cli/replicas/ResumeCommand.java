@@ -7,11 +7,13 @@ import io.regent.admin.operations.PlanRate;
 import io.regent.admin.operations.PlanReport;
 import io.regent.admin.replicas.PlanControl;
 import io.regent.cli.client.ClientOptions;
+import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.UnitOptions;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.PlanHead;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,6 +24,9 @@ import picocli.CommandLine.TypeConversionException;
         name = "resume",
         description = "Continue a paused plan, or change the rate or the protections of a running one.")
 final class ResumeCommand implements Runnable {
+    @Mixin
+    private DryRunOption dryRun;
+
     @Mixin
     private ClientOptions access;
 
@@ -40,12 +45,20 @@ final class ResumeCommand implements Runnable {
         Optional<OptionalLong> limit = Optional.ofNullable(rate).map(ResumeCommand::limit);
         access.warnOfRateInBits();
         try (OperatedCluster cluster = access.openZooKeeper()) {
-            Optional<PlanHead> resumed = PlanControl.change(
-                    cluster,
-                    head -> PlanControl.requireNotCancelled(head)
-                            .withCommand(PlanHead.Command.RUN)
-                            .withAccepted(Sets.union(head.accepted(), risks.accepted()))
-                            .withRate(limit.orElse(head.bytesPerSecond())));
+            UnaryOperator<PlanHead> change = head -> PlanControl.requireNotCancelled(head)
+                    .withCommand(PlanHead.Command.RUN)
+                    .withAccepted(Sets.union(head.accepted(), risks.accepted()))
+                    .withRate(limit.orElse(head.bytesPerSecond()));
+            if (dryRun.isGiven()) {
+                PlanPreview.print(
+                        cluster,
+                        dryRun,
+                        access.output(),
+                        head -> "Would continue plan " + head.id() + ", "
+                                + PlanRate.read(cluster, change.apply(head)).text() + ".");
+                return;
+            }
+            Optional<PlanHead> resumed = PlanControl.change(cluster, change);
             OperationZnodes.Stored stored = cluster.read();
             if (resumed.isEmpty()) {
                 stored.head().ifPresent(PlanControl::requireNotCancelled);

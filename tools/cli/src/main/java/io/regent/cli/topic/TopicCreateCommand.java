@@ -9,8 +9,10 @@ import io.regent.admin.topics.OffsetReader;
 import io.regent.admin.topics.TopicSettings;
 import io.regent.broker.metadata.TopicMetadata;
 import io.regent.cli.client.ClientOptions;
+import io.regent.cli.client.ExecuteOption;
 import io.regent.cli.client.Outcomes;
 import io.regent.cli.client.RequestTimeout;
+import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.UnitOptions;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -62,6 +65,9 @@ final class TopicCreateCommand implements Callable<Integer> {
     private boolean ifNotExists;
 
     @Mixin
+    private DryRunOption dryRun;
+
+    @Mixin
     private ClientOptions options;
 
     @Mixin
@@ -71,13 +77,18 @@ final class TopicCreateCommand implements Callable<Integer> {
     public Integer call() {
         List<NewTopic> topics = names.stream().distinct().map(this::newTopic).toList();
         try (ClusterClient cluster = options.connect(timeout.get())) {
-            CreateTopicsResult result = cluster.admin().createTopics(topics);
+            CreateTopicsResult result =
+                    cluster.admin().createTopics(topics, new CreateTopicsOptions().validateOnly(dryRun.isGiven()));
             Outcomes outcomes = new Outcomes("topics");
             for (NewTopic topic : topics) {
                 String name = topic.name();
                 try {
                     cluster.await(result.values().get(name), "create topic " + name);
-                    addCreated(awaitUsable(cluster, name), outcomes);
+                    if (dryRun.isGiven()) {
+                        outcomes.add(name, ExecuteOption.PLANNED, "Would create topic " + name + ".", Map.of());
+                    } else {
+                        addCreated(awaitUsable(cluster, name), outcomes);
+                    }
                 } catch (CommandFailure e) {
                     if (ifNotExists
                             && e.getCause() instanceof TopicExistsException

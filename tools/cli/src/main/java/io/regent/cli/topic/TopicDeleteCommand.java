@@ -1,12 +1,17 @@
 package io.regent.cli.topic;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.topics.TopicContent;
 import io.regent.broker.metadata.TopicMetadata;
 import io.regent.cli.client.ClientOptions;
+import io.regent.cli.client.ExecuteOption;
 import io.regent.cli.client.Outcomes;
 import io.regent.cli.client.RequestTimeout;
+import io.regent.cli.common.DryRunOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,13 +25,19 @@ import picocli.CommandLine.Parameters;
 /** {@code regent topic delete}. */
 @Command(
         name = "delete",
-        description = {"Delete topics with all their records.", "If one of the names is wrong, no topic is deleted."})
+        description = {
+            "Delete topics with all their records.",
+            "Asks first on a terminal. If one of the names is wrong, no topic is deleted."
+        })
 final class TopicDeleteCommand implements Callable<Integer> {
     @Parameters(arity = "1..*", paramLabel = "NAME", description = "The topics. A name is never a pattern.")
     private List<String> names;
 
     @Option(names = "--if-exists", description = "Skip a topic that does not exist, instead of failing.")
     private boolean ifExists;
+
+    @Mixin
+    private DryRunOption dryRun;
 
     @Mixin
     private ClientOptions options;
@@ -38,16 +49,26 @@ final class TopicDeleteCommand implements Callable<Integer> {
     public Integer call() {
         try (ClusterClient cluster = options.connect(timeout.get())) {
             List<String> wanted = names.stream().distinct().toList();
-            List<String> existing =
-                    wanted.stream().filter(name -> exists(cluster, name)).toList();
-            Map<String, KafkaFuture<Void>> results =
-                    cluster.admin().deleteTopics(existing).topicNameValues();
+            List<TopicContent> contents = TopicContent.read(
+                    cluster,
+                    wanted.stream()
+                            .flatMap(name -> find(cluster, name).stream())
+                            .toList());
+            dryRun.confirmDeletion(Lists.transform(contents, TopicContent::text), options.output());
+            Map<String, TopicContent> existing = Maps.uniqueIndex(contents, TopicContent::topic);
+            Map<String, KafkaFuture<Void>> results = dryRun.isGiven()
+                    ? Map.of()
+                    : cluster.admin().deleteTopics(existing.keySet()).topicNameValues();
             Outcomes outcomes = new Outcomes("topics");
             for (String name : wanted) {
-                if (results.containsKey(name)) {
-                    awaitDeleted(cluster, name, results.get(name), outcomes);
-                } else {
+                TopicContent content = existing.get(name);
+                if (content == null) {
                     outcomes.add(name, "absent", "There is no topic " + name + ".", Map.of());
+                } else if (dryRun.isGiven()) {
+                    outcomes.add(
+                            name, ExecuteOption.PLANNED, "Would delete " + content.text() + ".", content.document());
+                } else {
+                    awaitDeleted(cluster, content, results.get(name), outcomes);
                 }
             }
             return outcomes.print(options);
@@ -55,7 +76,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
     }
 
     /** @throws CommandFailure if the topic must not be deleted, or must exist and does not */
-    private boolean exists(ClusterClient cluster, String name) {
+    private Optional<TopicMetadata> find(ClusterClient cluster, String name) {
         Optional<TopicMetadata> topic = cluster.findTopic(name);
         if (topic.isEmpty() && !ifExists) {
             throw new CommandFailure(ClusterClient.unknown(
@@ -67,10 +88,12 @@ final class TopicDeleteCommand implements Callable<Integer> {
         if (topic.filter(TopicMetadata::isInternal).isPresent()) {
             throw new CommandFailure(name + " is an internal topic, which the brokers need; nothing was deleted");
         }
-        return topic.isPresent();
+        return topic;
     }
 
-    private void awaitDeleted(ClusterClient cluster, String name, KafkaFuture<Void> result, Outcomes outcomes) {
+    private void awaitDeleted(
+            ClusterClient cluster, TopicContent content, KafkaFuture<Void> result, Outcomes outcomes) {
+        String name = content.topic();
         try {
             cluster.await(result, "delete topic " + name);
         } catch (CommandFailure e) {
@@ -78,7 +101,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
             return;
         }
         if (cluster.awaitEverywhere(List.of(name), now -> !now.contains(name))) {
-            outcomes.add(name, "deleted", "Deleted topic " + name + ".", Map.of());
+            outcomes.add(name, "deleted", "Deleted topic " + name + ".", content.document());
         } else {
             outcomes.fail(
                     name,

@@ -59,7 +59,7 @@ final class TopicDescribeCommand implements Runnable {
             options.output()
                     .result(
                             reports.isEmpty()
-                                    ? List.of("There are no topics.")
+                                    ? List.of("There are no topics that this user may describe.")
                                     : Cells.paragraphs(reports.stream().map(report -> report.lines(allSettings))),
                             Map.of(
                                     "topics",

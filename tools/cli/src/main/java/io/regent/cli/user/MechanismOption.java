@@ -15,11 +15,18 @@ final class MechanismOption {
             paramLabel = "NAME",
             completionCandidates = Names.class,
             converter = Names.class,
-            description = "Only for SCRAM-SHA-256, or only for SCRAM-SHA-512 (default: both).")
+            description = "Only for SCRAM-SHA-256, or only for SCRAM-SHA-512 (default: the user's, or both).")
     private String mechanism;
 
     List<String> get() {
         return mechanism == null ? Users.MECHANISMS : List.of(mechanism);
+    }
+
+    /** A new password must not open a way to log in that the user did not have. */
+    List<String> forUserWith(List<Users.Credential> credentials) {
+        return mechanism == null && !credentials.isEmpty()
+                ? credentials.stream().map(Users.Credential::mechanism).toList()
+                : get();
     }
 
     static final class Names implements Iterable<String>, ITypeConverter<String> {

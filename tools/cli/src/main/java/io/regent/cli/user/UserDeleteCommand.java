@@ -4,7 +4,9 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.users.Users;
 import io.regent.cli.client.ClientOptions;
+import io.regent.cli.client.ExecuteOption;
 import io.regent.cli.client.Outcomes;
+import io.regent.cli.common.DryRunOption;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "delete",
         description = {
             "Delete users. Their ACLs, quotas and open connections stay.",
-            "If one of the names is wrong, no user is deleted."
+            "Asks first on a terminal. If one of the names is wrong, no user is deleted."
         })
 final class UserDeleteCommand implements Callable<Integer> {
 
@@ -32,6 +34,9 @@ final class UserDeleteCommand implements Callable<Integer> {
 
     @Mixin
     private MechanismOption mechanisms;
+
+    @Mixin
+    private DryRunOption dryRun;
 
     @Mixin
     private ClientOptions options;
@@ -49,6 +54,13 @@ final class UserDeleteCommand implements Callable<Integer> {
                             ClusterClient.unknown(kind(), name, existing.keySet(), "nothing was deleted"));
                 }
             }
+            dryRun.confirmDeletion(
+                    names.stream()
+                            .distinct()
+                            .filter(existing::containsKey)
+                            .map(name -> kind() + " " + name)
+                            .toList(),
+                    options.output());
             Outcomes outcomes = new Outcomes("users");
             for (String name : new LinkedHashSet<>(names)) {
                 if (existing.containsKey(name)) {
@@ -80,6 +92,14 @@ final class UserDeleteCommand implements Callable<Integer> {
     }
 
     private void delete(Users users, String name, List<String> stored, Outcomes outcomes) {
+        if (dryRun.isGiven()) {
+            outcomes.add(
+                    name,
+                    ExecuteOption.PLANNED,
+                    "Would delete " + kind() + " " + name + ".",
+                    Map.of("mechanisms", stored));
+            return;
+        }
         try {
             users.delete(name, stored);
             outcomes.add(name, "deleted", "Deleted " + kind() + " " + name + ".", Map.of("mechanisms", stored));

@@ -19,6 +19,7 @@ import io.regent.admin.topics.TimeSearch;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.protocol.RawRequest;
+import io.regent.cli.common.Terminal;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
 import io.regent.cli.records.Clients;
@@ -39,11 +40,13 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
@@ -173,6 +176,61 @@ class OperatorCommandsTest {
         }
         assertThat(refusal("group reset movers --to 6")).contains("beyond the end");
         assertThat(refusal("group reset mover --to end")).contains("did you mean 'movers'?");
+    }
+
+    @Test
+    void savedOffsetsAreRestoredFromBothFormsOrNotAtAll() throws Exception {
+        createHourly("saved");
+        out("group reset savers -t saved --to 2 --execute");
+        Path one = directory.resolve("one.csv");
+        out("group save savers --out " + one);
+        assertThat(one).hasContent("saved,0,2\nsaved,1,0\n");
+        assertThat(refusal("group save savers --out " + one)).contains("exists");
+        assertThat(refusal("group restore " + one)).contains("--group");
+        out("group restore -g copiers -t saved:0 --execute " + one);
+        String both = out("group save savers copiers");
+        assertThat(both).isEqualTo("savers,saved,0,2\nsavers,saved,1,0\ncopiers,saved,0,2\n");
+
+        out("group reset savers --to end --execute");
+        Path all = Files.writeString(directory.resolve("all.csv"), both + "writers,saved,7,0");
+        assertThat(refusal("group restore --execute " + all)).contains("no partition 7");
+        Files.writeString(all, both + "copiers,saved,1,9");
+        assertThat(out("group restore " + all)).contains("9 is beyond the end of saved-1");
+        assertThat(commits("savers")).containsExactly("5", "0");
+        assertThat(values("status", "group restore --execute " + all))
+                .containsExactly("unchanged", "reset", "reset", "unchanged");
+        assertThat(commits("savers")).containsExactly("2", "0");
+    }
+
+    @Test
+    void theCommandsThatAResetPrintsUndoIt() throws Exception {
+        createHourly("undone");
+        out("group reset doubters -t undone:0 --to 2 --execute");
+
+        var commands = Pattern.compile("(?m)^  (?:printf \\S+ (.*) \\| )?regent (.*)")
+                .matcher(out("group reset doubters --to end --execute"));
+        assertThat(commits("doubters")).containsExactly("5", "0");
+        while (commands.find()) {
+            Terminal.answering(
+                            Objects.toString(commands.group(1), ""), () -> CommandCluster.runAsTyped(commands.group(2)))
+                    .exitsWith(0);
+        }
+
+        assertThat(commits("doubters")).containsExactly("2", "null");
+    }
+
+    @Test
+    void onATerminalATopicIsDeletedOnlyAfterAYesOrWithExecute() throws Exception {
+        createHourly("asked");
+        createHourly("unasked");
+
+        for (String answer : List.of("", "\n", "no\n")) {
+            assertThat(Terminal.answering(answer, () -> refusal("topic delete asked")))
+                    .contains("topic asked with 5 records in 2 partitions", "nothing was deleted");
+        }
+        assertThat(Terminal.answering("Y\n", () -> out("topic delete asked"))).contains("Deleted topic asked");
+        assertThat(Terminal.answering("", () -> out("topic delete unasked --execute")))
+                .containsSubsequence("5 records", "Deleted");
     }
 
     @Test
@@ -437,11 +495,12 @@ class OperatorCommandsTest {
         awaitEverywhere("replicas elect --unclean lossy --json", "no replica of lossy-0 is online");
         assertThat(refusal("topic trim lossy --before end")).contains("lossy-0 has no leader");
         awaitSameTopic("lossy", "leaderless");
+        assertThat(out("topic delete lossy --dry-run")).contains("an unknown number of records");
         cluster.start(3);
 
         awaitEverywhere(
                 "replicas elect --unclean lossy:0",
-                "With broker 3 as leader, lossy-0 loses every record from offset 2 on: at least 2");
+                "With broker 3 as leader, lossy-0 loses every record from offset 2 on: at least 2.* need a reset: witnesses");
         assertThat(refusal("replicas elect --unclean --execute")).contains("name its partitions");
         assertThat(values("status", "replicas elect --unclean lossy:0 --execute"))
                 .containsExactly("elected");
@@ -548,6 +607,7 @@ class OperatorCommandsTest {
 
         // The sum comes first, in which a negative lag counts as 0. Only the command shows the unread partition.
         assertThat(values("lag", "group describe ahead")).containsExactly("0", "-95", "null");
+        assertThat(regent.run("group list").err()).contains("group ahead has committed beyond the end of truncated-0");
         await().atMost(CommandCluster.TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(() -> {

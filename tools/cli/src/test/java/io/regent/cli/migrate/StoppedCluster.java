@@ -23,7 +23,7 @@ import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
 /** The znodes of a stopped cluster with the topic "orders", and the two log directories of its broker 1. */
-final class StoppedCluster {
+public final class StoppedCluster {
     static final String ID = "MkU3OEVBNTcwNTJENDM2Qg";
     static final String TOPIC_ID = "q1Sh-9_ISia_zwGINzRvyQ";
 
@@ -31,7 +31,7 @@ final class StoppedCluster {
     private final String chroot = "/" + UUID.randomUUID();
     private final Path directory;
 
-    StoppedCluster(CuratorFramework zooKeeper, String connect, Path directory) throws Exception {
+    public StoppedCluster(CuratorFramework zooKeeper, String connect, Path directory) throws Exception {
         this.zooKeeper = zooKeeper;
         this.directory = directory;
         znode("/cluster/id", ClusterIdZnode.encode(ID));
@@ -103,7 +103,7 @@ final class StoppedCluster {
     }
 
     /** Runs {@code regent migrate}; a tilde stands for the directory. */
-    Result run(String words) {
+    public Result run(String words) {
         return CommandCluster.runAsTyped(command(words));
     }
 

@@ -147,6 +147,18 @@ class PlanFromFilesTest {
     }
 
     @Test
+    void theReportNamesTheExcludedTopicsAndWhatThePatternSeemsToMiss() {
+        assertThat(plan("--brokers 1,2,3 --exclude-topics", "c|a*|typo")
+                        .exitsWith(0)
+                        .out())
+                .contains(
+                        "Excluded: 1 topic\n  c\n",
+                        "'a*' does not match a-b; for that, write 'a.*'",
+                        "'typo' matches no topic")
+                .doesNotContain("'c'");
+    }
+
+    @Test
     void aSuccessorTakesThePlacesOfABrokerExceptInExcludedTopics() {
         assertThat(plan("--brokers 1,2,3,4 --replace 1:4 --exclude-topics c --out", out.toString())
                         .exitsWith(0)

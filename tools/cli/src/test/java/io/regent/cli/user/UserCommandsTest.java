@@ -7,6 +7,7 @@ import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
+import io.regent.cli.common.Terminal;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
 import io.regent.metadata.BrokerMarks;
@@ -112,7 +113,10 @@ class UserCommandsTest {
         assertThat(run(way, "user delete " + user + " brokr").exitsWith(1).err())
                 .contains("did you mean 'broker'");
         assertThat(run(way, "user list").out()).containsPattern(user + " +SCRAM-SHA-256 +4096");
+        Terminal.answering("n\n", () -> run(way, "user delete " + user)).exitsWith(1);
         run(way, "user delete -m SCRAM-SHA-256 " + user).exitsWith(0);
+        // A new password keeps the mechanisms and the iterations.
+        run(way, "user add " + user + " --password-file " + file("new")).exitsWith(0);
         assertThat(run(way, "user list --json")
                         .json()
                         .at("/users/0/credentials")
@@ -130,6 +134,7 @@ class UserCommandsTest {
     @CsvSource({
         "a, '', is empty",
         "a, secret|secret, several lines",
+        "User:bob, secret, Give only: bob",
         ".., secret, cannot be the name",
         "a --iterations 1, secret, between 4096 and 16384",
         "a -m PLAIN, secret, is not SCRAM-SHA-256 or",

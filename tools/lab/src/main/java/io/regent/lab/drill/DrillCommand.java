@@ -3,6 +3,7 @@ package io.regent.lab.drill;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.cli.common.CommandConfigOption;
+import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.Mistakes;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Need;
@@ -75,6 +76,9 @@ public final class DrillCommand implements Callable<Integer> {
             names = "--check",
             description = "Only check the options and the drill file, and list the faults; start nothing.")
     private boolean checkOnly;
+
+    @Mixin
+    private DryRunOption dryRun;
 
     @Option(
             names = "--failing-disks",
@@ -169,7 +173,7 @@ public final class DrillCommand implements Callable<Integer> {
             throw file.flatMap(read -> read.withLineOfSetting(e)).orElseThrow(() -> e);
         }
         PrintWriter out = spec.commandLine().getOut();
-        if (checkOnly) {
+        if (checkOnly || dryRun.isGiven()) {
             var unused = commandConfig.read();
             out.println("The drill is valid, and was not run. Its faults: " + plan.summary());
             return 0;
@@ -232,7 +236,10 @@ public final class DrillCommand implements Callable<Integer> {
                     parsed,
                     "is not needed in a drill file; begin the line with the fault, such as kill");
             requireNoneOf(List.of("--kills"), parsed, "belongs to one fault; put it on that fault's line");
-            requireNoneOf(List.of("--plan", "--check"), parsed, "cannot be used inside a drill file");
+            requireNoneOf(
+                    List.of("--plan", "--check", "--dry-run", "--execute"),
+                    parsed,
+                    "cannot be used inside a drill file");
         } catch (ParameterException e) {
             throw new CommandFailure(Mistakes.describe(e), e);
         }

@@ -3,6 +3,7 @@ package io.regent.lab.rehearsal;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.cli.cluster.ClusterOptions;
+import io.regent.cli.common.DryRunOption;
 import io.regent.lab.node.KRaftLauncher;
 import io.regent.lab.node.KafkaJars;
 import io.regent.local.cluster.ClusterLock;
@@ -29,6 +30,9 @@ import picocli.CommandLine.Spec;
         })
 public final class RehearsalCommand implements Runnable {
     private static final int USUAL_CONTROLLERS = 3;
+
+    @Mixin
+    private DryRunOption dryRun;
 
     @Mixin
     private ClusterOptions options;
@@ -71,6 +75,12 @@ public final class RehearsalCommand implements Runnable {
     public void run() {
         PrintWriter out = spec.commandLine().getOut();
         int count = controllerCount(runningCluster().brokers().size());
+        if (dryRun.isGiven()) {
+            out.println("Would stop the brokers, move a copy of their data to Kafka 4 with "
+                    + Units.count(count, "controller") + ", and start them again.");
+            out.println(DryRunOption.HINT);
+            return;
+        }
         Rehearsal.Plan plan = new Rehearsal.Plan(kafka(out), count, dedicated, settings, keep);
         try (Rehearsal rehearsal = new Rehearsal(plan, spec.root().commandLine()::execute, out)) {
             try (ClusterLock lock = options.lockCluster()) {

@@ -1,0 +1,164 @@
+package io.regent.admin.groups;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.primitives.Longs;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Nearest;
+import io.regent.admin.topics.Selection;
+import io.regent.common.Printable;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * Offsets in the CSV of {@code kafka-consumer-groups.sh}: {@code topic,partition,offset} for one group, and
+ * {@code group,topic,partition,offset} for several. Pure.
+ */
+public final class OffsetFile {
+    private static final String GROUP = "group";
+    private static final List<String> SHORT_FORM = List.of("topic", "partition", "offset");
+    private static final List<String> LONG_FORM = List.of(GROUP, "topic", "partition", "offset");
+
+    /** Line breaks, invisible characters and unusual blanks, which would not be read as they were written. */
+    private static final Pattern NOT_PRESERVED = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
+
+    private final String name;
+
+    /** @param name what errors call the file */
+    public OffsetFile(String name) {
+        this.name = name;
+    }
+
+    public static List<String> linesOf(Map<TopicPartition, Long> offsets) {
+        return offsets.keySet().stream()
+                .sorted(Selection.BY_NAME)
+                .map(partition -> partition.topic() + "," + partition.partition() + "," + offsets.get(partition))
+                .toList();
+    }
+
+    /** @throws CommandFailure if the file cannot hold the group's name */
+    public static List<String> linesOf(String group, Map<TopicPartition, Long> offsets) {
+        if (group.isEmpty() || NOT_PRESERVED.matcher(group).find()) {
+            throw new CommandFailure("a line cannot hold the name of group '" + Printable.of(group)
+                    + "'; save that group alone, and name the others");
+        }
+        return linesOf(offsets).stream()
+                .map(line -> CsvRow.quoted(group) + "," + line)
+                .toList();
+    }
+
+    /**
+     * Returns the offsets by group.
+     *
+     * @param groups the one to which a file without groups belongs; or those to take from a file with groups, none for
+     *     all
+     * @throws CommandFailure naming the first line that is wrong or ambiguous
+     */
+    public SortedMap<String, Map<TopicPartition, Long>> parse(List<String> lines, Set<String> groups) {
+        List<CsvRow> rows = CsvRow.split(lines, SHORT_FORM.size()).stream()
+                .filter(row -> !isComment(row))
+                .toList();
+        // Single cells above a header are a title.
+        Optional<CsvRow> header = rows.stream()
+                .dropWhile(row -> row.cells().size() == 1)
+                .findFirst()
+                .filter(row -> headings(row).containsAll(SHORT_FORM));
+        List<CsvRow> data = rows.subList(header.map(rows::indexOf).orElse(-1) + 1, rows.size());
+        if (data.isEmpty()) {
+            throw new CommandFailure(name + " has no offsets");
+        }
+        List<String> columns = header.map(this::columns)
+                .orElse(data.getFirst().cells().size() > SHORT_FORM.size() ? LONG_FORM : SHORT_FORM);
+        SortedMap<String, Map<TopicPartition, Long>> offsets = new TreeMap<>();
+        data.forEach(row -> add(row, columns, groups, offsets));
+        for (String group : groups) {
+            if (!offsets.containsKey(group)) {
+                throw new CommandFailure(
+                        name + " has no offsets of group '" + group + "'" + Nearest.hint(group, offsets.keySet()));
+            }
+        }
+        return Maps.filterKeys(offsets, group -> groups.isEmpty() || groups.contains(group));
+    }
+
+    private boolean isComment(CsvRow row) {
+        boolean isMarked = row.text().stripLeading().startsWith("#");
+        if (isMarked
+                && row.cells().size() == LONG_FORM.size()
+                && row.cells().getLast().matches("\\d+")) {
+            throw failure(
+                    row,
+                    "it may be a comment, or belong to group '" + row.cells().getFirst()
+                            + "'; remove the line, or put the name in quotes");
+        }
+        return isMarked && !headings(row).containsAll(SHORT_FORM);
+    }
+
+    private static List<String> headings(CsvRow row) {
+        return row.cells().stream()
+                .map(cell -> cell.toLowerCase(Locale.ROOT)
+                        .replaceAll("[^a-z]", "")
+                        .replaceAll("^(consumer|committed|current|new)|(id|name)$", ""))
+                .toList();
+    }
+
+    /** An unknown column is refused, since it might be that of the groups. */
+    private List<String> columns(CsvRow header) {
+        List<String> columns = headings(header);
+        if (!LONG_FORM.containsAll(columns) || Set.copyOf(columns).size() < columns.size()) {
+            throw failure(header, "keep only one column each for group, topic, partition and offset");
+        }
+        return columns;
+    }
+
+    private void add(
+            CsvRow row, List<String> columns, Set<String> groups, Map<String, Map<TopicPartition, Long>> offsets) {
+        if (row.cells().size() != columns.size() || row.cells().contains("")) {
+            throw failure(row, "expected " + String.join(",", columns) + ", not: " + Printable.forLog(row.text()));
+        }
+        UnaryOperator<String> cell = column -> row.cells().get(columns.indexOf(column));
+        String topic = cell.apply("topic").strip();
+        if (!Topic.isValid(topic)) {
+            throw failure(row, "'" + topic + "' cannot name a topic");
+        }
+        var partition =
+                new TopicPartition(topic, (int) number(row, "partition", cell.apply("partition"), Integer.MAX_VALUE));
+        long offset = number(row, "offset", cell.apply("offset"), Long.MAX_VALUE);
+        if (!columns.contains(GROUP) && groups.size() != 1) {
+            throw new CommandFailure(name + " names no group; give exactly one with --group");
+        }
+        String group = columns.contains(GROUP) ? cell.apply(GROUP) : Iterables.getOnlyElement(groups);
+        Long earlier = offsets.computeIfAbsent(group, unused -> new HashMap<>()).put(partition, offset);
+        if (earlier != null && earlier != offset) {
+            throw failure(
+                    row, partition + " has the offset " + offset + " here, and " + earlier + " in an earlier line");
+        }
+    }
+
+    private long number(CsvRow row, String column, String text, long max) {
+        Long number = Longs.tryParse(text.strip());
+        if (number != null && number >= 0 && number <= max) {
+            return number;
+        }
+        boolean isFormatted = text.matches("\\d+[.,' Ee][\\d.,' Ee+]+");
+        throw failure(
+                row,
+                "the " + column + " '" + text + "' "
+                        + (isFormatted
+                                ? "looks formatted or rounded by a spreadsheet; write the original number in digits only"
+                                : "is not a whole number from 0 to " + max));
+    }
+
+    private CommandFailure failure(CsvRow row, String problem) {
+        return new CommandFailure(name + ", line " + row.line() + ": " + problem);
+    }
+}

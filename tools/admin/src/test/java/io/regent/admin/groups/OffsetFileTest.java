@@ -1,0 +1,73 @@
+package io.regent.admin.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Splitter;
+import io.regent.admin.common.SavedText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class OffsetFileTest {
+    private static final Map<TopicPartition, Long> OFFSETS =
+            Map.of(new TopicPartition("a", 0), 1234L, new TopicPartition("b", 1), 0L);
+
+    private final OffsetFile file = new OffsetFile("file");
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a,0,1234\nb,1,0\n\n",
+                "g,a,0,1234\rother,a,0,7\rg,b,1,0",
+                "\ufeff\"a\",\"0\",\"1234\"\r\n\r\n b , 1 , 0\u00a0\r\n",
+                "sep=;\nSaved offsets;;\n;;\nTopic;Partition;Offset;\na;0;1234;\nb;1;0;",
+                "CURRENT-OFFSET\tGroup ID\tpartition\ttopic\n1234\tg\t0\ta\n0\tg\t1\tb",
+                "# before the release\na,0,1234\nb,1,0\na,0,1234",
+                "# topic,offset,partition\na,1234,0\nb,0,1"
+            })
+    void aFileIsReadAsPeopleSaveIt(String text, @TempDir Path directory) throws IOException {
+        for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+            Path saved = Files.writeString(directory.resolve("saved"), text, charset);
+            assertThat(file.parse(SavedText.lines(saved), Set.of("g"))).isEqualTo(Map.of("g", OFFSETS));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a,0,1.23E+11 | line 1: the offset '1.23E+11' looks formatted
+            a;0;1,234,567 | spreadsheet
+            a,0,"1,234" | spreadsheet
+            a;0;1.000 | spreadsheet
+            a,0,1 234 | spreadsheet
+            a,0,5/a,1,1,234 | line 2: expected topic,partition,offset
+            a,0,/a,1,5 | line 1: expected
+            a,0,"5 | line 1: expected
+            a,0,-1 | not a whole number
+            a,4294967296,1 | not a whole number
+            a,0,1//a,0,2 | line 3: a-0 has the offset 2 here, and 1
+            topic,partition,offset | has no offsets
+            app,topic,partition,offset/x,a,0,1 | keep only one column each
+            g,a,0,1/#g,a,1,1 | may be a comment
+            other,a,0,1 | has no offsets of group 'g'
+            """)
+    void whatIsWrongOrAmbiguousIsRefused(String text, String error) {
+        assertThatThrownBy(() -> file.parse(Splitter.on('/').splitToList(text), Set.of("g")))
+                .hasMessageContaining(error);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "a,b;c;d;e", " \"quoted\" ", "#1", "topic", "größe"})
+    void theNameOfAGroupIsReadAsItWasWritten(String group) {
+        assertThat(file.parse(OffsetFile.linesOf(group, OFFSETS), Set.of())).isEqualTo(Map.of(group, OFFSETS));
+    }
+}

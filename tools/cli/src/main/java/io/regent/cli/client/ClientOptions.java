@@ -12,6 +12,7 @@ import io.regent.admin.output.Output;
 import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.GivenOptions;
+import io.regent.cli.common.UnitOptions;
 import io.regent.common.Printable;
 import io.regent.local.cluster.ClusterFiles;
 import io.regent.local.cluster.LocalCluster;
@@ -79,7 +80,7 @@ public final class ClientOptions {
     /** Warns if the command's {@code --rate} looks like bits, as 100Mb does. It is read as bytes. */
     public void warnOfRateInBits() {
         for (String rate : spec.findOption("--rate").originalStringValues()) {
-            if (rate.matches(".*[KMGT]i?b(/s)?")) {
+            if (UnitOptions.looksLikeBits(rate)) {
                 spec.commandLine()
                         .getErr()
                         .println(spec.qualifiedName() + ": --rate " + Printable.of(rate)

@@ -26,19 +26,19 @@ public final class UnitOptions {
 
     private UnitOptions() {}
 
-    /** For an option in bytes per second, such as 50MB or 50MB/s. */
+    /** For a plan's rate. Scripts rely on it to read 100Mb as bytes; other options use {@link #parseRate}. */
     public static final class RateConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            return parseRate(text);
+            return rateInBytes(text);
         }
     }
 
-    /** For an option in bytes per second, which is empty for "none". */
+    /** As {@link RateConverter}, but empty for "none". */
     public static final class LimitConverter implements ITypeConverter<OptionalLong> {
         @Override
         public OptionalLong convert(String text) {
-            return normalized(text).equals("none") ? OptionalLong.empty() : OptionalLong.of(parseRate(text));
+            return normalized(text).equals("none") ? OptionalLong.empty() : OptionalLong.of(rateInBytes(text));
         }
     }
 
@@ -73,6 +73,18 @@ public final class UnitOptions {
 
     /** @throws TypeConversionException unless this is a size of at least one byte, with or without "/s" */
     public static long parseRate(String text) {
+        if (looksLikeBits(text)) {
+            throw invalid(text, "may mean bits or bytes; give bytes, with a capital B");
+        }
+        return rateInBytes(text);
+    }
+
+    /** Such as 100Mb. */
+    public static boolean looksLikeBits(String rate) {
+        return rate.strip().matches(".*[KMGT]i?b( */ *s)?");
+    }
+
+    private static long rateInBytes(String text) {
         return bytesOf(
                 normalized(text).replaceFirst(" */ *s$", ""),
                 text,

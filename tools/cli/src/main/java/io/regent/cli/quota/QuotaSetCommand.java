@@ -122,11 +122,7 @@ final class QuotaSetCommand implements Callable<Integer> {
     static final class ByteRate implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            if (text.matches(".*[KMGT]i?b(/s)?")) {
-                throw new TypeConversionException(
-                        "'" + text + "' may mean bits or bytes; give bytes, with a capital B");
-            }
-            return new UnitOptions.RateConverter().convert(text);
+            return UnitOptions.parseRate(text);
         }
     }
 

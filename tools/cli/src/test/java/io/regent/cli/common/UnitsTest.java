@@ -26,7 +26,9 @@ class UnitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "0", "-5MB", "1,5GB", "1.000", "50Mbit", "50Mbps", "MB", "1e6", "99999999PB", "none"})
+    @ValueSource(
+            strings = {"", "0", "-5MB", "1,5GB", "1.000", "50Mb", "50Mbit", "50Mbps", "MB", "1e6", "99999999PB", "none"
+            })
     void anAmbiguousOrImpossibleRateIsRefused(String text) {
         assertThatThrownBy(() -> UnitOptions.parseRate(text))
                 .isInstanceOf(TypeConversionException.class)

@@ -18,6 +18,8 @@ class LayersTest {
                         "io.regent.admin.reading",
                         "io.regent.admin.check",
                         "io.regent.admin.topics",
+                        "io.regent.admin.config",
+                        "io.regent.admin.transactions",
                         "io.regent.admin.groups",
                         "io.regent.admin.health",
                         "io.regent.admin.operations",

@@ -5,6 +5,7 @@ import io.regent.cli.check.CheckCommand;
 import io.regent.cli.cluster.ClusterCommand;
 import io.regent.cli.common.CommandProvider;
 import io.regent.cli.completion.CompletionCommand;
+import io.regent.cli.config.ConfigCommand;
 import io.regent.cli.feature.FeatureCommand;
 import io.regent.cli.group.GroupCommand;
 import io.regent.cli.health.HealthCommand;
@@ -15,6 +16,7 @@ import io.regent.cli.records.ConsumeCommand;
 import io.regent.cli.records.ProduceCommand;
 import io.regent.cli.replicas.ReplicasCommand;
 import io.regent.cli.topic.TopicCommand;
+import io.regent.cli.transaction.TransactionCommand;
 import io.regent.cli.user.UserCommand;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -46,6 +48,8 @@ final class RegentCommand implements Callable<Integer> {
             Map.entry("acl", AclCommand::new),
             Map.entry("quota", QuotaCommand::new),
             Map.entry("feature", FeatureCommand::new),
+            Map.entry("config", ConfigCommand::new),
+            Map.entry("transaction", TransactionCommand::new),
             Map.entry("health", HealthCommand::new),
             Map.entry("container", ContainerCommand::new));
 
@@ -78,6 +82,8 @@ final class RegentCommand implements Callable<Integer> {
                 new AclCommand(),
                 new QuotaCommand(),
                 new HealthCommand(),
+                new ConfigCommand(),
+                new TransactionCommand(),
                 new FeatureCommand(),
                 new ReplicasCommand(),
                 new MaintenanceCommand(),

@@ -140,7 +140,20 @@ class LauncherScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"topic", "produce", "consume", "group", "user", "acl", "quota", "health", "feature"})
+    @ValueSource(
+            strings = {
+                "topic",
+                "produce",
+                "consume",
+                "group",
+                "user",
+                "acl",
+                "quota",
+                "health",
+                "feature",
+                "config",
+                "transaction"
+            })
     void aClientCommandGetsThePropertiesOfKafkaOptsButNotThePortsOfABroker(String command) throws Exception {
         String ofBroker = "-javaagent:exporter.jar=9999 -Da=1 -Dcom.sun.management.jmxremote.port=9999";
         assertThat(run(java("25", release("25", "Any")), Map.of("KAFKA_OPTS", ofBroker), command))

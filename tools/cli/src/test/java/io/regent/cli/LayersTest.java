@@ -18,6 +18,8 @@ class LayersTest {
                         "io.regent.cli.check",
                         "io.regent.cli.client",
                         "io.regent.cli.topic",
+                        "io.regent.cli.config",
+                        "io.regent.cli.transaction",
                         "io.regent.cli.group",
                         "io.regent.cli.user",
                         "io.regent.cli.acl",

@@ -123,7 +123,7 @@ final class SettingChecks {
         if (byValue.isEmpty()) {
             return Optional.empty();
         }
-        String where = dynamic.isPresent() ? " with kafka-configs, since this node's value is dynamic." : ".";
+        String where = dynamic.isPresent() ? " with \"regent config set\", since this node's value is dynamic." : ".";
         return Optional.of(new Finding(
                 isShared ? "setting-mixed" : "setting-differs",
                 !isShared && setting.isHarmful().test(own) ? Level.ERROR : Level.WARNING,

@@ -63,7 +63,7 @@ public record RetentionLoss(OptionalLong records, String text) {
         }
     }
 
-    static RetentionLoss unknown(String reason) {
+    public static RetentionLoss unknown(String reason) {
         return new RetentionLoss(OptionalLong.empty(), WARNING + "; how many is unknown: " + reason);
     }
 

@@ -44,7 +44,7 @@ public final class TopicSettings {
     /**
      * Adds the unit to a large time or size. The largest long, which stands for "never", has too many digits to match.
      */
-    static String readable(ConfigEntry entry) {
+    public static String readable(ConfigEntry entry) {
         String value = Objects.requireNonNullElse(entry.value(), "");
         if (value.matches("\\d{4,18}") && entry.name().endsWith(".ms")) {
             return value + " (" + Units.duration(Duration.ofMillis(Long.parseLong(value))) + ")";

@@ -142,12 +142,15 @@ public final class UnitOptions {
             if (hasUnit && key.endsWith(".ms")) {
                 return Long.toString(parseDuration(value).toMillis());
             }
-            if (hasUnit && key.endsWith(".bytes")) {
+            if (hasUnit && (key.endsWith(".throttled.rate") || key.endsWith(".bytes.per.second"))) {
+                return Long.toString(parseRate(value));
+            }
+            if (hasUnit && (key.endsWith(".bytes") || key.endsWith(".buffer.size"))) {
                 return Long.toString(parseSize(value));
             }
             return CommaList.isBracketed(value) ? String.join(",", CommaList.parse(value)) : value;
         } catch (TypeConversionException e) {
-            throw new CommandFailure("--config " + key + ": " + e.getMessage(), e);
+            throw new CommandFailure(key + ": " + e.getMessage(), e);
         }
     }
 }

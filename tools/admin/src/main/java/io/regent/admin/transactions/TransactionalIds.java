@@ -1,0 +1,80 @@
+package io.regent.admin.transactions;
+
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.ClusterClient;
+import io.regent.broker.metadata.PartitionMetadata;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * The transactional ids that the coordinators list. Brokers silently omit the ids that have no coordinator at the
+ * moment, and those that the user may not describe, so both are checked. Immutable.
+ *
+ * @param gaps the reasons why ids may be missing
+ */
+public record TransactionalIds(List<Listed> ids, List<String> gaps) {
+    private static final String TOPIC = Topic.TRANSACTION_STATE_TOPIC_NAME;
+
+    public record Listed(int coordinator, TransactionListing listing) {}
+
+    private record Leader(Optional<Integer> id, int epoch) {}
+
+    /** @param producerIds the producers whose ids are wanted; empty for all */
+    public static TransactionalIds read(ClusterClient cluster, Set<Long> producerIds) {
+        Set<String> gaps = new LinkedHashSet<>();
+        Optional<Map<Integer, Leader>> leaders = leaders(cluster, gaps);
+        var responses = cluster.await(
+                cluster.admin()
+                        .listTransactions(new ListTransactionsOptions().filterProducerIds(producerIds))
+                        .byBrokerId(),
+                "list the transactional ids");
+        Set<Integer> coordinators = new TreeSet<>(leaders.isPresent() ? Set.of() : responses.keySet());
+        for (Leader leader : leaders.orElse(Map.of()).values()) {
+            leader.id()
+                    .filter(responses::containsKey)
+                    .ifPresentOrElse(
+                            coordinators::add,
+                            () -> gaps.add("a partition of " + TOPIC
+                                    + " has no leader, so its transactional ids are unknown"));
+        }
+        List<Listed> ids = new ArrayList<>();
+        for (int broker : coordinators) {
+            try {
+                cluster.await(responses.get(broker), "list the transactional ids of broker " + broker)
+                        .forEach(listing -> ids.add(new Listed(broker, listing)));
+            } catch (CommandFailure e) {
+                gaps.add(e.getMessage());
+            }
+        }
+        HiddenIds.reason(cluster).ifPresent(gaps::add);
+        if (!leaders(cluster, gaps).equals(leaders)) {
+            gaps.add("a transaction coordinator has moved meanwhile; repeat the command");
+        }
+        ids.sort(Comparator.comparing(id -> id.listing().transactionalId()));
+        return new TransactionalIds(List.copyOf(ids), List.copyOf(gaps));
+    }
+
+    /** The leaders of the coordinators' topic by partition; empty if they cannot be read. */
+    private static Optional<Map<Integer, Leader>> leaders(ClusterClient cluster, Set<String> gaps) {
+        try {
+            return Optional.of(cluster.findTopic(TOPIC).stream()
+                    .flatMap(topic -> topic.partitions())
+                    .collect(Collectors.toMap(
+                            PartitionMetadata::partition,
+                            partition -> new Leader(partition.leaderId(), partition.leaderEpoch()))));
+        } catch (CommandFailure e) {
+            gaps.add(e.getMessage() + "; so it is unknown whether all coordinators have responded");
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,6 @@
+/**
+ * This package finds the transactions that partitions have open, judges whether they hang, and counts their records.
+ *
+ * <p>Begin with {@code TransactionSearch}.
+ */
+package io.regent.admin.transactions;

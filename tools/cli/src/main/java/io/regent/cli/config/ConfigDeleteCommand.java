@@ -1,0 +1,49 @@
+package io.regent.cli.config;
+
+import com.google.common.collect.Maps;
+import io.regent.admin.config.ConfigClient;
+import io.regent.admin.connect.ClusterClient;
+import io.regent.cli.client.ClientOptions;
+import io.regent.cli.client.ExecuteOption;
+import io.regent.cli.client.RequestTimeout;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code regent config delete}. */
+@Command(
+        name = "delete",
+        description = {
+            "Delete values that were set at run time, so that those which they override apply again.",
+            "Changes nothing without --execute."
+        })
+final class ConfigDeleteCommand implements Callable<Integer> {
+    @Parameters(arity = "1..*", paramLabel = "KEY", description = "The settings, or the loggers.")
+    private List<String> keys;
+
+    @Mixin
+    private ScopeOptions scopes;
+
+    @Mixin
+    private ExecuteOption execute;
+
+    @Mixin
+    private ClientOptions options;
+
+    @Mixin
+    private RequestTimeout timeout;
+
+    @Override
+    public Integer call() {
+        scopes.check(/* isRequired= */ true);
+        SettingInput.requireKeys(keys);
+        try (ClusterClient cluster = options.connect(timeout.get())) {
+            ConfigClient client = new ConfigClient(cluster);
+            return ConfigChanges.run(client, scopes.resolve(client), Maps.toMap(keys, key -> Optional.empty()), execute)
+                    .print(options);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.regent.cli.config;
+
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.config.ConfigClient;
+import io.regent.admin.config.ConfigScope;
+import io.regent.admin.config.ScopeSettings;
+import io.regent.admin.config.SettingsReport;
+import io.regent.admin.connect.ClusterClient;
+import io.regent.cli.client.ClientOptions;
+import io.regent.cli.client.Outcomes;
+import io.regent.cli.client.RequestTimeout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code regent config describe}. */
+@Command(
+        name = "describe",
+        description = {
+            "Show settings, and where each value comes from.",
+            "By default, shows what was set at run time for all brokers and for each live one. Shows no passwords."
+        })
+final class ConfigDescribeCommand implements Callable<Integer> {
+    @Parameters(paramLabel = "KEY", description = "Show the keys that begin like this, from any source.")
+    private List<String> keys = new ArrayList<>();
+
+    @Option(
+            names = "--all",
+            description = "Also show the values of server.properties and the defaults, or all loggers.")
+    private boolean showsAll;
+
+    @Mixin
+    private ScopeOptions scopes;
+
+    @Mixin
+    private ClientOptions options;
+
+    @Mixin
+    private RequestTimeout timeout;
+
+    @Override
+    public Integer call() {
+        scopes.check(/* isRequired= */ false);
+        SettingInput.requireKeys(keys);
+        List<String> prefixes = keys.isEmpty() && showsAll ? List.of("") : keys;
+        try (ClusterClient cluster = options.connect(timeout.get())) {
+            ConfigClient client = new ConfigClient(cluster);
+            Outcomes outcomes = new Outcomes("scopes");
+            for (ConfigScope scope : scopes.resolve(client)) {
+                try {
+                    ScopeSettings settings = client.read(scope);
+                    SettingsReport report =
+                            prefixes.isEmpty() ? SettingsReport.ofOwn(settings) : SettingsReport.of(settings, prefixes);
+                    outcomes.add(scope.title(), "described", report.lines(), report.document());
+                } catch (CommandFailure e) {
+                    outcomes.fail(scope.title(), e.getMessage());
+                }
+            }
+            return outcomes.print(options);
+        }
+    }
+}

@@ -62,6 +62,9 @@ class DryRunTest {
             "acl list",
             "acl explain",
             "quota list",
+            "config describe",
+            "transaction list",
+            "transaction describe",
             "health",
             "feature list",
             "replicas plan",
@@ -78,6 +81,9 @@ class DryRunTest {
      * being its member.
      */
     private static final Set<String> WITHOUT_PREVIEW = Set.of("zookeeper", "broker", "prepare", "container", "consume");
+
+    /** They need TLS or a hanging transaction, so ConfigCommandsTest and TransactionCommandsTest try their dry runs. */
+    private static final Set<String> WITH_OWN_CLUSTER = Set.of("config renew-certificate", "transaction abort");
 
     /** A call of each other command that would change something. A tilde stands for a directory. */
     private static final List<String> CHANGES = """
@@ -101,6 +107,8 @@ class DryRunTest {
             acl delete --user alice LIVE
             quota set --user bob --producer-byte-rate 1MB LIVE
             quota delete --user alice LIVE
+            config set --all-brokers log.retention.ms=1h LIVE
+            config delete --group billing consumer.session.timeout.ms LIVE
             feature enable streams.version LIVE
             feature disable group.version LIVE
             replicas apply ~/plan LIVE
@@ -149,6 +157,7 @@ class DryRunTest {
         assertThat(commandsBelow(Main.commandLine()))
                 .containsAll(READING)
                 .filteredOn(name -> !READING.contains(name) && !WITHOUT_PREVIEW.contains(name))
+                .filteredOn(name -> !WITH_OWN_CLUSTER.contains(name))
                 .filteredOn(name -> CHANGES.stream().noneMatch(call -> call.startsWith(name + " ")))
                 .as("commands that belong in READING or CHANGES")
                 .isEmpty();
@@ -211,6 +220,7 @@ class DryRunTest {
                 "user add alice --password-file ~/password",
                 "acl add --user alice --producer --topic orders",
                 "quota set --user alice --producer-byte-rate 1MB",
+                "config set --group billing consumer.session.timeout.ms=50s",
                 "produce orders",
                 "group reset billing -t orders --to 1",
                 "maintenance enter 2 --force")) {

@@ -160,6 +160,7 @@ class ConfigCommandsTest {
                 directory.resolve("broker.p12"),
                 StandardCopyOption.REPLACE_EXISTING);
         config("renew-certificate --broker 1");
+        assertThat(config("renew-certificate --broker 1 --dry-run")).contains("Nothing was changed");
         assertThat(served()).isEqualTo(first.chain().getFirst());
         config("renew-certificate --broker 1 --execute");
         await().atMost(CommandCluster.TIMEOUT)

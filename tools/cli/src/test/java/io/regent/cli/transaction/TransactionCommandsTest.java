@@ -92,6 +92,7 @@ class TransactionCommandsTest {
                         .exitsWith(1)
                         .err())
                 .contains("no open transaction starts at offset 2");
+        clients.run(abort + " --dry-run").exitsWith(0);
         assertThat(stableOffset("stuck")).isEqualTo(1);
 
         assertThat(clients.run(abort + " --execute --json")

@@ -3,6 +3,7 @@ package io.regent.it.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.admin.common.Home;
+import io.regent.cli.Main;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
@@ -10,13 +11,17 @@ import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.process.Signal;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,26 +41,40 @@ class RestoreIT {
             "auto.leader.rebalance.enable", "false",
             "regent.leader.recovery.timeout.ms", "1000");
 
+    private enum Source {
+        BACKUP,
+        COPIED_FILES
+    }
+
     @TempDir
     private Path directory;
 
     @Test
-    void aRestoreWithStaleIsrsLosesNoRecord() throws Exception {
-        assertRestoreLosesNothing(new MixedLauncher());
+    void aCopyOfZooKeepersFilesThatIsOlderThanATopicLosesNoRecord() throws Exception {
+        assertRestoreLosesNothing(new MixedLauncher(), Source.COPIED_FILES);
     }
 
     @Test
-    void aRestoreWithStaleIsrsLosesNoRecordBesideKafkasBrokers() throws Exception {
-        assertRestoreLosesNothing(new MixedLauncher().kafka("kafka-3.9", 1, 3));
+    void aBackupThatIsOlderThanATopicLosesNoRecordBesideKafkasBrokers() throws Exception {
+        assertRestoreLosesNothing(new MixedLauncher().kafka("kafka-3.9", 1, 3), Source.BACKUP);
     }
 
-    private void assertRestoreLosesNothing(MixedLauncher launcher) throws Exception {
+    private void assertRestoreLosesNothing(MixedLauncher launcher, Source source) throws Exception {
         try (ItCluster cluster = ItCluster.startZooKeeperFor(3, SETTINGS, launcher)) {
             cluster.startSupervised(1, 2, 3);
             NumberedTopic lagging = topicWithRecords(cluster, 1, 2);
             NumberedTopic diverged = topicWithRecords(cluster, 1, 2);
             NumberedTopic sameEpoch = topicWithRecords(cluster, 3, 2);
-            run(cluster, commands("mkdir -p /backup"));
+            Files.createDirectory(directory.resolve("backup"));
+            if (source == Source.BACKUP) {
+                regent(cluster, commands("backup create"));
+            } else {
+                // The commands of the guide of Regent 0.9.
+                shell(
+                        cluster,
+                        "mkdir -p /backup/zookeeper-DATE\n"
+                                + "cp -a /var/lib/regent/zookeeper/version-2 /backup/zookeeper-DATE/");
+            }
             NumberedTopic missing = topicWithRecords(cluster, 3, 1, 2);
 
             // Broker 1 keeps a tail that was never committed, and that makes its log the longer one.
@@ -76,7 +95,7 @@ class RestoreIT {
             appendOnLeader(sameEpoch, 3, RECORDS);
             cluster.kill(3);
 
-            restoreZooKeeper(cluster, missing);
+            restoreZooKeeper(cluster, source);
 
             startAndAwaitDecisions(cluster, 1);
             assertThat(List.of(lagging.state(), diverged.state(), missing.state()))
@@ -94,6 +113,11 @@ class RestoreIT {
                     .as("the log of broker 1, with the two records since the restore")
                     .containsSequence(committed)
                     .hasSize(committed.size() + 2);
+
+            regent(cluster, commands("topic alter").replace("orders", missing.name()));
+            regent(cluster, commands("backup finish").replace("orders", missing.name()));
+            awaitRetention(cluster, lagging, Duration.ofDays(7));
+            awaitRetention(cluster, missing, Duration.ofDays(30));
         }
     }
 
@@ -115,32 +139,45 @@ class RestoreIT {
         cluster.create(ItCluster.placed("started-" + broker, List.of(List.of(broker))));
     }
 
-    /** Steps 2 to 5 of the guide. */
-    private void restoreZooKeeper(ItCluster cluster, NumberedTopic missing) throws Exception {
-        run(cluster, commands("mv /var/lib"));
-        cluster.startZooKeeper();
-        BROKERS.forEach(cluster::awaitUnregistered);
-
-        Path metadata = logDirectory(cluster, 3).resolve(missing.name() + "-0/partition.metadata");
-        String topicId = Files.readAllLines(metadata).getLast().replace("topic_id: ", "");
-        run(
-                cluster,
-                commands("create /config").replace("orders", missing.name()).replace("ID", topicId));
-
-        for (int broker : BROKERS) {
-            String listLogs = commands("> logs-BROKER")
-                    .replace("BROKER", Integer.toString(broker))
-                    .replace("LOG_DIRS", logDirectory(cluster, broker).toString());
-            assertThat(run(cluster, listLogs)).isEmpty();
-        }
-        assertThat(run(cluster, commands("logs-*"))).doesNotContain("Node does not exist");
-
-        // The shell's exit code is that of its last command, which deletes a znode that need not exist.
-        run(cluster, commands("set /latest_producer_id_block") + "\ntrue");
+    private static void awaitRetention(ItCluster cluster, NumberedTopic topic, Duration retention) {
+        cluster.awaitConfig(
+                ConfigResource.Type.TOPIC,
+                topic.name(),
+                config -> config.get("retention.ms").value().equals(Long.toString(retention.toMillis()))
+                        && config.get("retention.bytes").value().equals("-1"));
     }
 
-    private static Path logDirectory(ItCluster cluster, int broker) {
-        return cluster.local().files().logDir(NodeName.broker(broker), 1);
+    /** Steps 1 to 3 of the guide. */
+    private void restoreZooKeeper(ItCluster cluster, Source source) throws Exception {
+        shell(cluster, commands("mv /var/lib"));
+        if (source == Source.COPIED_FILES) {
+            shell(cluster, commands("cp -a"));
+            cluster.startZooKeeper();
+            BROKERS.forEach(cluster::awaitUnregistered);
+            regent(cluster, commands("backup create"));
+        } else {
+            cluster.startZooKeeper();
+        }
+        regent(cluster, commands("backup begin"));
+        assertCannotStart(cluster, 1);
+        for (int broker : BROKERS) {
+            Path properties = cluster.local().files().properties(NodeName.broker(broker));
+            regent(
+                    cluster,
+                    commands("backup logs")
+                            .replace("logs-1", "logs-" + broker)
+                            .replace("/etc/regent/server.properties", properties.toString()));
+        }
+        regent(cluster, commands("backup restore"));
+    }
+
+    private static void assertCannotStart(ItCluster cluster, int id) throws IOException {
+        NodeName broker = NodeName.broker(id);
+        cluster.local().start(broker);
+        Awaitility.await("the exit of " + broker)
+                .atMost(ItCluster.TIMEOUT.multipliedBy(2))
+                .until(() -> !cluster.local().stateOf(broker).alive());
+        assertThat(cluster.logOf(id)).containsAnyOf("is being restored", "ClusterIdZNode");
     }
 
     /** The guide's block of commands that contains this text. */
@@ -153,22 +190,27 @@ class RestoreIT {
         return blocks.getFirst().stripIndent();
     }
 
-    private String run(ItCluster cluster, String commands) throws IOException, InterruptedException {
-        ProcessBuilder shell = PeerProcess.builder(
-                "kafka-3.9",
-                "org.apache.zookeeper.ZooKeeperMainWithTlsSupportForKafka",
-                "-server",
-                cluster.local().zooKeeperConnect());
-        String dataDir = cluster.local()
-                .files()
-                .properties(NodeName.ZOOKEEPER)
-                .resolveSibling("data")
-                .toString();
-        String script = String.join(
-                "\n",
-                "cd '" + directory + "' || exit",
-                shell.command().stream().collect(Collectors.joining("' '", "zk() { '", "'; }")),
-                commands.replace("/backup/", "backup/").replace("/var/lib/regent/zookeeper", dataDir));
-        return PeerProcess.run(List.of("bash", "-c", script), "").succeeded();
+    /** Runs each line in this JVM. */
+    private void regent(ItCluster cluster, String commands) {
+        for (String line : localized(cluster, commands).lines().toList()) {
+            StringWriter text = new StringWriter();
+            PrintWriter printed = new PrintWriter(text);
+            String[] words = line.substring("regent ".length()).split(" ", -1);
+            assertThat(Main.run(words, printed, printed))
+                    .as(() -> line + "\n" + text)
+                    .isZero();
+        }
+    }
+
+    private void shell(ItCluster cluster, String commands) throws IOException, InterruptedException {
+        PeerProcess.run(List.of("bash", "-ec", localized(cluster, commands)), "")
+                .succeeded();
+    }
+
+    private String localized(ItCluster cluster, String commands) {
+        Path dataDir = cluster.local().files().properties(NodeName.ZOOKEEPER).resolveSibling("data");
+        return commands.replace(" /backup/", " " + directory + "/backup/")
+                .replace("/var/lib/regent/zookeeper", dataDir.toString())
+                .replace("host1:2181/kafka", cluster.local().zooKeeperConnect());
     }
 }

@@ -1,11 +1,40 @@
 package io.regent.metadata.znode;
 
+import java.util.Optional;
+
 /** {@code /cluster/id}: the cluster's id, created at its first start. */
 public final class ClusterIdZnode {
 
     public static final String PATH = "/cluster/id";
 
+    private static final String RESTORING = "regent_restoring";
+    private static final String RESTORE_ID = "regent_restore_id";
+
     private ClusterIdZnode() {}
+
+    /**
+     * The content while the cluster is being restored from a backup. It lacks the field {@code id}, so no node of Kafka
+     * or Regent can start.
+     *
+     * @param id tells this restore from all others
+     */
+    public record Restore(String clusterId, String id) {}
+
+    public static byte[] encodeRestore(Restore restore) {
+        return Json.object(json -> {
+            json.writeStringField("version", "1");
+            json.writeStringField(RESTORING, restore.clusterId());
+            json.writeStringField(RESTORE_ID, restore.id());
+        });
+    }
+
+    /** Empty unless a restore is under way. */
+    public static Optional<Restore> decodeRestore(byte[] data) throws BadZnodeException {
+        Tree tree = Tree.read(PATH, data);
+        return tree.has(RESTORING)
+                ? Optional.of(new Restore(tree.text(RESTORING), tree.text(RESTORE_ID)))
+                : Optional.empty();
+    }
 
     public static byte[] encode(String clusterId) {
         return Json.object(json -> {
@@ -16,6 +45,10 @@ public final class ClusterIdZnode {
 
     public static String decode(byte[] data) throws BadZnodeException {
         Tree tree = Tree.read(PATH, data);
+        if (tree.has(RESTORING)) {
+            throw new BadZnodeException(
+                    PATH, "the cluster is being restored; complete \"regent backup restore\" first");
+        }
         String id = tree.text("id");
         if (id.isEmpty()) {
             throw tree.bad("id", "is missing");

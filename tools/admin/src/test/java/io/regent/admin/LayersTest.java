@@ -14,6 +14,7 @@ class LayersTest {
         new PackageOrder(
                         "io.regent.admin.common",
                         "io.regent.admin.output",
+                        "io.regent.admin.disk",
                         "io.regent.admin.connect",
                         "io.regent.admin.reading",
                         "io.regent.admin.check",
@@ -27,6 +28,7 @@ class LayersTest {
                         "io.regent.admin.acls",
                         "io.regent.admin.quotas",
                         "io.regent.admin.maintenance",
+                        "io.regent.admin.backup",
                         "io.regent.admin.replicas")
                 .check(classes);
     }

@@ -1,6 +1,7 @@
 package io.regent.cli;
 
 import io.regent.cli.acl.AclCommand;
+import io.regent.cli.backup.BackupCommand;
 import io.regent.cli.check.CheckCommand;
 import io.regent.cli.cluster.ClusterCommand;
 import io.regent.cli.common.CommandProvider;
@@ -87,6 +88,7 @@ final class RegentCommand implements Callable<Integer> {
                 new FeatureCommand(),
                 new ReplicasCommand(),
                 new MaintenanceCommand(),
+                new BackupCommand(),
                 new MigrateCommand()));
         providers.forEach(provider -> all.addAll(provider.commands()));
         all.addAll(List.of(new ContainerCommand(), new PrepareCommand(), new CompletionCommand(), new HelpCommand()));

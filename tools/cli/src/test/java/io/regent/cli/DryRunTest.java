@@ -71,6 +71,8 @@ class DryRunTest {
             "replicas status",
             "maintenance check",
             "maintenance status",
+            "backup create",
+            "backup logs",
             "migrate check",
             "migrate verify",
             "completion",
@@ -119,6 +121,9 @@ class DryRunTest {
             replicas elect LIVE
             maintenance enter 1 --force LIVE
             maintenance leave 2 LIVE
+            backup begin ~/backup --zookeeper ZOOKEEPER/fresh
+            backup restore ~/backup --without-broker 1,2 --zookeeper ZOOKEEPER/restoring
+            backup finish ~/backup --accept orders --zookeeper ZOOKEEPER
             migrate export ~/exported/old --output ~/export --controllers 1@127.0.0.1:9093
             migrate apply ~/exported/old --export ~/exported/export --output ~/new
             migrate undo ~/applied/old
@@ -168,6 +173,7 @@ class DryRunTest {
     void aDryRunChangesNoZnodeRecordOffsetFileOrProcessAndIsRefusedWithExecute(@TempDir Path data) throws Exception {
         startCluster(data);
         storeIdleClusters();
+        beginRestore();
         writeFiles();
         Map<String, String> before = state();
 
@@ -251,6 +257,14 @@ class DryRunTest {
                 "p", PlanHead.Origin.OPERATOR, 0, 1, new TreeSet<>(), PlanHead.Command.RUN, OptionalLong.empty(), 1);
         zooKeeper.create().creatingParentsIfNeeded().forPath("/planned/cluster/id");
         zooKeeper.create().creatingParentsIfNeeded().forPath("/planned" + PlanZnodes.HEAD, PlanZnodes.encode(head));
+    }
+
+    /** Also puts a topic of the running cluster on hold, as a restore does. */
+    private void beginRestore() {
+        run("backup create --output ~/backup --zookeeper ZOOKEEPER").exitsWith(0);
+        run("backup begin ~/backup --zookeeper ZOOKEEPER/restoring --execute").exitsWith(0);
+        run("topic alter orders -c max.compaction.lag.ms=999999999999999 LIVE --execute")
+                .exitsWith(0);
     }
 
     private void writeFiles() throws IOException {

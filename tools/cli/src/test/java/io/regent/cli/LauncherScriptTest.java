@@ -131,7 +131,7 @@ class LauncherScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"check", "replicas", "maintenance", "migrate"})
+    @ValueSource(strings = {"check", "replicas", "maintenance", "backup", "migrate"})
     void aCommandThatReadsZooKeeperGetsTheLoginAndPlugInsOfTheNodeButNotItsJmxPort(String command) throws Exception {
         Map<String, String> ofNode = Map.of("KAFKA_OPTS", "-Da=1", "CLASSPATH", "/plugins/*", "JMX_PORT", "9999");
         assertThat(run(java("25", release("25", "Any")), ofNode, command))

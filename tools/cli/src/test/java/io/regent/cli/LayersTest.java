@@ -28,6 +28,7 @@ class LayersTest {
                         "io.regent.cli.health",
                         "io.regent.cli.records",
                         "io.regent.cli.migrate",
+                        "io.regent.cli.backup",
                         "io.regent.cli.replicas",
                         "io.regent.cli.maintenance",
                         "io.regent.cli")

@@ -1,13 +1,13 @@
 package io.regent.migration;
 
+import io.regent.admin.disk.DurableFiles;
+import io.regent.admin.disk.LogFiles;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.ProgressLine;
 import io.regent.broker.log.LogDirNames;
-import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -24,15 +23,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
-import org.apache.kafka.server.common.CheckpointFile;
-import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
-import org.apache.kafka.storage.internals.checkpoint.PartitionMetadataFile;
 
 /**
  * Compares a broker's logs with the metadata, as Kafka 4 will at its start. It only reads. Used once, by one thread.
  */
 public final class LogChecks {
-    private static final Pattern TOPIC_ID = Pattern.compile("version:\\s+0\\Rtopic_id:\\s+(\\S+)\\s*");
     private static final Pattern SEGMENT = Pattern.compile("\\d+\\.log");
     private static final String FIRST_SEGMENT = "00000000000000000000.log";
 
@@ -107,12 +102,12 @@ public final class LogChecks {
             }
         }
         // Brokers may write the id as late as with the first record. Kafka 4 replaces an unused log by an equal one.
-        Optional<Uuid> id = topicId(log);
+        Optional<Uuid> id = LogFiles.topicId(log);
         if (id.isEmpty() && isUsed) {
             report.add(Problem.LOG_WITHOUT_ID, log);
         } else if (id.isPresent() && !id.get().equals(partition.topicId())) {
             report.add(Problem.LOG_STRAY, log + " (with another topic id)");
-        } else if (lastEpoch(log) > partition.leaderEpoch()) {
+        } else if (LogFiles.lastEpoch(log, Long.MAX_VALUE) > partition.leaderEpoch()) {
             report.add(Problem.LOG_AHEAD, log);
         }
     }
@@ -140,30 +135,5 @@ public final class LogChecks {
             report.add(Problem.OLD_RECORD_FORMAT, segment.getParent());
         }
         return true;
-    }
-
-    private static Optional<Uuid> topicId(Path log) throws IOException {
-        Path file = PartitionMetadataFile.newFile(log.toFile()).toPath();
-        if (!Files.exists(file)) {
-            return Optional.empty();
-        }
-        Matcher content = TOPIC_ID.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-        if (!content.matches()) {
-            throw new IOException(file.getFileName() + " cannot be parsed");
-        }
-        return Optional.of(Uuid.fromString(content.group(1)));
-    }
-
-    /** Kafka's class for this file would create it if it is missing. */
-    private static int lastEpoch(Path log) throws IOException {
-        Path file = LeaderEpochCheckpointFile.newFile(log.toFile()).toPath();
-        if (!Files.exists(file)) {
-            return -1;
-        }
-        try (BufferedReader reader = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
-            return new CheckpointFile.CheckpointReadBuffer<>(
-                            file.getFileName().toString(), reader, 0, LeaderEpochCheckpointFile.FORMATTER)
-                    .read().stream().mapToInt(entry -> entry.epoch).max().orElse(-1);
-        }
     }
 }

@@ -6,6 +6,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.disk.BrokerProperties;
 import io.regent.broker.config.AuthorizerKeys;
 import io.regent.broker.config.PropertiesText;
 import io.regent.migration.StepReport.Kind;
@@ -65,7 +66,7 @@ public final class NewProperties {
             "controller.quorum.voters",
             "controller.listener.names");
 
-    private final OldProperties old;
+    private final BrokerProperties old;
     private final Map<String, String> chosen;
     private final SortedMap<String, String> values;
     private final StepReport report;
@@ -77,7 +78,7 @@ public final class NewProperties {
      * @param chosen the values of {@code --set}, which nothing replaces
      */
     public NewProperties(
-            OldProperties old, Map<String, String> dynamic, Map<String, String> chosen, StepReport report) {
+            BrokerProperties old, Map<String, String> dynamic, Map<String, String> chosen, StepReport report) {
         Set<String> refused = Sets.intersection(chosen.keySet(), FIXED);
         if (!refused.isEmpty()) {
             throw new CommandFailure(

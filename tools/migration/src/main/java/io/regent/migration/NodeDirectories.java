@@ -1,6 +1,8 @@
 package io.regent.migration;
 
 import com.google.common.collect.Maps;
+import io.regent.admin.disk.DirectoryLocks;
+import io.regent.admin.disk.DurableFiles;
 import io.regent.broker.config.PropertiesText;
 import io.regent.broker.log.directory.DirectoryIdentity;
 import java.io.IOException;

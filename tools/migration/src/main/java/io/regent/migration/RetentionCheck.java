@@ -1,8 +1,10 @@
 package io.regent.migration;
 
 import com.google.common.collect.Maps;
+import io.regent.admin.disk.BrokerProperties;
+import io.regent.admin.disk.DurableFiles;
+import io.regent.admin.disk.LogFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,11 +13,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 
 /**
@@ -30,10 +30,7 @@ public final class RetentionCheck {
     /** Brokers look for expired segments every five minutes by default. */
     private static final Duration GRACE = Duration.ofHours(1);
 
-    /** A timestamp and a relative offset. */
-    private static final int TIME_INDEX_ENTRY_BYTES = Long.BYTES + Integer.BYTES;
-
-    private final OldProperties old;
+    private final BrokerProperties old;
 
     /** The broker's settings that take precedence over its old properties. */
     private final Map<String, String> overriding;
@@ -41,7 +38,7 @@ public final class RetentionCheck {
     private final Map<String, Map<String, String>> topics;
 
     /** @param chosen the values of {@code --set} */
-    public RetentionCheck(OldProperties old, Map<String, String> chosen, KRaftNode broker, Snapshot snapshot) {
+    public RetentionCheck(BrokerProperties old, Map<String, String> chosen, KRaftNode broker, Snapshot snapshot) {
         this.old = old;
         this.topics = settings(snapshot, ConfigResource.Type.TOPIC);
         this.overriding = new HashMap<>(chosen);
@@ -90,23 +87,11 @@ public final class RetentionCheck {
 
     /** Whether the first segment was last written before this time, and has no later timestamp. */
     private static boolean beginsBefore(Path log, Instant time) throws IOException {
-        Optional<Path> first = DurableFiles.list(log).stream()
-                .filter(file -> file.toString().endsWith(".log"))
-                .findFirst();
+        Optional<Path> first = LogFiles.segments(log).stream().findFirst();
         if (first.isEmpty() || Files.size(first.get()) == 0) {
             return false;
         }
-        Path index = Path.of(Utils.replaceSuffix(first.get().toString(), ".log", ".timeindex"));
         return Files.getLastModifiedTime(first.get()).toInstant().isBefore(time)
-                && largestTimestamp(index).isBefore(time);
-    }
-
-    /** The index of an active segment ends in zeros, so its last entry is not the largest. */
-    private static Instant largestTimestamp(Path index) throws IOException {
-        ByteBuffer entries = ByteBuffer.wrap(Files.exists(index) ? Files.readAllBytes(index) : new byte[0]);
-        return Instant.ofEpochMilli(IntStream.range(0, entries.limit() / TIME_INDEX_ENTRY_BYTES)
-                .mapToLong(entry -> entries.getLong(entry * TIME_INDEX_ENTRY_BYTES))
-                .max()
-                .orElse(0));
+                && LogFiles.largestTimestamp(first.get()).isBefore(time);
     }
 }

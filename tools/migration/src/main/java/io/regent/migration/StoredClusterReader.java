@@ -2,6 +2,7 @@ package io.regent.migration;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.Reads;
+import io.regent.admin.disk.BrokerProperties;
 import io.regent.admin.output.Output;
 import io.regent.broker.StartupException;
 import io.regent.broker.security.acl.AclLayout;
@@ -79,7 +80,7 @@ public final class StoredClusterReader implements AutoCloseable {
     }
 
     /** @throws CommandFailure if there is no cluster, or ZooKeeper cannot be reached or denies a read */
-    public static StoredCluster read(OldProperties broker, Output output, StepReport report) {
+    public static StoredCluster read(BrokerProperties broker, Output output, StepReport report) {
         try (StoredClusterReader reader = new StoredClusterReader(broker.zooKeeper(), output, report)) {
             return reader.cluster(broker.aclZooKeeper());
         } catch (ZkUnreachableException | StartupException | BadZnodeException e) {

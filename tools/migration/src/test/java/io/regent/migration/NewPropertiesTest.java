@@ -3,6 +3,7 @@ package io.regent.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.admin.disk.BrokerProperties;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ class NewPropertiesTest {
     /** Node 1 has both roles, node 9 is a dedicated controller, and any other is a broker. */
     private String convert(String text, int id, Map<String, String> chosen) throws IOException {
         KRaftNode node = new KRaftNode(id, id == 9 ? List.of() : List.of(Path.of("/logs")), Path.of("/meta"));
-        return new NewProperties(new OldProperties(text, parse(text), parse(text)), Map.of(), chosen, report)
+        return new NewProperties(new BrokerProperties(text, parse(text), parse(text)), Map.of(), chosen, report)
                 .complete(node, "id", QUORUM);
     }
 

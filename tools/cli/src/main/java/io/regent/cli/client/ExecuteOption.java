@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
  */
 public final class ExecuteOption {
     /** The last line of a preview. */
-    static final String HINT = "Nothing was changed. To make these changes, repeat the command with --execute.";
+    public static final String HINT = "Nothing was changed. To make these changes, repeat the command with --execute.";
 
     /** The status of a change in a preview. */
     public static final String PLANNED = "planned";

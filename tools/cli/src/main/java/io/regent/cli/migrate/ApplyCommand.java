@@ -1,16 +1,16 @@
 package io.regent.cli.migrate;
 
 import com.google.common.base.Joiner;
+import io.regent.admin.disk.BrokerProperties;
+import io.regent.admin.disk.DirectoryLocks;
+import io.regent.admin.disk.DurableFiles;
 import io.regent.admin.output.Output;
 import io.regent.cli.common.DryRunOption;
-import io.regent.migration.DirectoryLocks;
-import io.regent.migration.DurableFiles;
 import io.regent.migration.Export;
 import io.regent.migration.KRaftNode;
 import io.regent.migration.LogChecks;
 import io.regent.migration.NewProperties;
 import io.regent.migration.NodeDirectories;
-import io.regent.migration.OldProperties;
 import io.regent.migration.Problem;
 import io.regent.migration.Quorum;
 import io.regent.migration.RetentionCheck;
@@ -71,13 +71,13 @@ final class ApplyCommand extends StepCommand {
     private boolean skipsZooKeeper;
 
     @Override
-    int run(OldProperties old, Output output, StepReport report) throws IOException {
+    int run(BrokerProperties old, Output output, StepReport report) throws IOException {
         DurableFiles.requireWritable(target);
         KRaftNode node = nodeOptions.node(old);
         output.note("Reading " + exportFile);
         Export export = Export.read(exportFile);
         try (DirectoryLocks locks = new DirectoryLocks()) {
-            locks.take(node.directories(), report);
+            locks.take(node.directories(), used -> report.add(Problem.DIRECTORY_IN_USE, used));
             NodeDirectories directories = new NodeDirectories(node, report);
             directories.checkOwn();
             directories.checkContent(export.header().clusterId());
@@ -114,7 +114,7 @@ final class ApplyCommand extends StepCommand {
                         + ". When all nodes are, start Kafka 4 with " + target + ", without formatting.");
     }
 
-    private byte[] properties(OldProperties old, KRaftNode node, Export.Header export, StepReport report) {
+    private byte[] properties(BrokerProperties old, KRaftNode node, Export.Header export, StepReport report) {
         Map<String, String> dynamic = export.listenerSettings()
                 .getOrDefault(Integer.toString(old.brokerId().orElse(node.id())), Map.of());
         return new NewProperties(old, dynamic, chosen, report)
@@ -153,7 +153,7 @@ final class ApplyCommand extends StepCommand {
         }
     }
 
-    private void checkCurrent(OldProperties old, Export.Header export, Output output, StepReport report) {
+    private void checkCurrent(BrokerProperties old, Export.Header export, Output output, StepReport report) {
         if (skipsZooKeeper) {
             report.add(Problem.NOT_CHECKED, "whether the export is current, because of --skip-zookeeper");
             return;

@@ -1,12 +1,12 @@
 package io.regent.cli.migrate;
 
+import io.regent.admin.disk.BrokerProperties;
 import io.regent.admin.output.Output;
 import io.regent.migration.KRaftNode;
 import io.regent.migration.LogChecks;
 import io.regent.migration.MetadataRecords;
 import io.regent.migration.NewProperties;
 import io.regent.migration.NodeDirectories;
-import io.regent.migration.OldProperties;
 import io.regent.migration.Problem;
 import io.regent.migration.RetentionCheck;
 import io.regent.migration.StepReport;
@@ -43,7 +43,7 @@ final class CheckCommand extends StepCommand {
     private Map<String, String> chosen = new LinkedHashMap<>();
 
     @Override
-    int run(OldProperties old, Output output, StepReport report) throws IOException {
+    int run(BrokerProperties old, Output output, StepReport report) throws IOException {
         StoredCluster cluster = StoredClusterReader.read(old, output, report);
         KRaftNode broker = NodeOptions.broker(old, Optional.empty());
         cluster.check(report);

@@ -1,13 +1,13 @@
 package io.regent.cli.migrate;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.disk.BrokerProperties;
+import io.regent.admin.disk.DurableFiles;
 import io.regent.admin.output.Output;
 import io.regent.cli.common.DryRunOption;
-import io.regent.migration.DurableFiles;
 import io.regent.migration.Export;
 import io.regent.migration.MetadataRecords;
 import io.regent.migration.NewProperties;
-import io.regent.migration.OldProperties;
 import io.regent.migration.Problem;
 import io.regent.migration.Quorum;
 import io.regent.migration.StepReport;
@@ -55,7 +55,7 @@ final class ExportCommand extends StepCommand {
     private SecretsOption secrets;
 
     @Override
-    int run(OldProperties old, Output output, StepReport report) throws IOException {
+    int run(BrokerProperties old, Output output, StepReport report) throws IOException {
         SortedMap<Integer, String> voters = Quorum.parseVoters(controllers);
         DurableFiles.requireWritable(target);
         StoredCluster cluster = StoredClusterReader.read(old, output, report);
@@ -98,7 +98,7 @@ final class ExportCommand extends StepCommand {
         }
     }
 
-    private static Set<String> listenerNames(OldProperties old, MetadataRecords records) {
+    private static Set<String> listenerNames(BrokerProperties old, MetadataRecords records) {
         return Stream.concat(Stream.of(old.resolved()), records.listenerSettings().values().stream())
                 .flatMap(settings -> NewProperties.listenerNames(settings).stream())
                 .collect(Collectors.toSet());

@@ -1,9 +1,9 @@
 package io.regent.cli.migrate;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.disk.BrokerProperties;
 import io.regent.broker.log.directory.DirectoryIdentity;
 import io.regent.migration.KRaftNode;
-import io.regent.migration.OldProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +27,7 @@ final class NodeOptions {
             description = "The directory for KRaft's metadata log (default for a broker: its first log directory).")
     private Path metadataDir;
 
-    KRaftNode node(OldProperties old) throws IOException {
+    KRaftNode node(BrokerProperties old) throws IOException {
         Optional<Path> directory = Optional.ofNullable(metadataDir)
                 .map(given -> given.toAbsolutePath().normalize());
         return controller == null
@@ -38,7 +38,7 @@ final class NodeOptions {
                         directory.orElseThrow(() -> new CommandFailure("--controller needs --metadata-dir")));
     }
 
-    static KRaftNode broker(OldProperties old, Optional<Path> metadataDir) throws IOException {
+    static KRaftNode broker(BrokerProperties old, Optional<Path> metadataDir) throws IOException {
         Path first = old.logDirs().getFirst();
         int id =
                 old.brokerId().orElse(DirectoryIdentity.brokerId(first.toFile()).orElse(UNKNOWN_ID));

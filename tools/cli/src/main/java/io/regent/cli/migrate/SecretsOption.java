@@ -1,7 +1,7 @@
 package io.regent.cli.migrate;
 
+import io.regent.admin.disk.BrokerProperties;
 import io.regent.broker.config.StoredPasswords;
-import io.regent.migration.OldProperties;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,10 +23,10 @@ final class SecretsOption {
     private List<Path> files = new ArrayList<>();
 
     /** Decrypts a broker's settings, and leaves out the passwords that no secret decrypts. */
-    UnaryOperator<Map<String, String>> decryption(OldProperties first) {
+    UnaryOperator<Map<String, String>> decryption(BrokerProperties first) {
         List<StoredPasswords> secrets = Stream.concat(
-                        Stream.of(first), files.stream().map(file -> OldProperties.read(file, Map.of())))
-                .map(OldProperties::passwords)
+                        Stream.of(first), files.stream().map(file -> BrokerProperties.read(file, Map.of())))
+                .map(BrokerProperties::passwords)
                 .toList();
         return stored -> {
             Map<String, String> clear = new HashMap<>();

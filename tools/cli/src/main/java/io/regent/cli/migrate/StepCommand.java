@@ -1,10 +1,10 @@
 package io.regent.cli.migrate;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.disk.BrokerProperties;
+import io.regent.admin.disk.DurableFiles;
 import io.regent.admin.output.Output;
 import io.regent.common.ExceptionText;
-import io.regent.migration.DurableFiles;
-import io.regent.migration.OldProperties;
 import io.regent.migration.StepReport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ abstract class StepCommand implements Callable<Integer> {
     public final Integer call() {
         try {
             return run(
-                    OldProperties.read(file, overrides),
+                    BrokerProperties.read(file, overrides),
                     new Output(spec.commandLine().getOut(), spec.commandLine().getErr(), json),
                     new StepReport());
         } catch (IOException e) {
@@ -51,5 +51,5 @@ abstract class StepCommand implements Callable<Integer> {
     }
 
     /** Returns the exit code. */
-    abstract int run(OldProperties old, Output output, StepReport report) throws IOException;
+    abstract int run(BrokerProperties old, Output output, StepReport report) throws IOException;
 }

@@ -1,12 +1,13 @@
 package io.regent.cli.migrate;
 
 import com.google.common.base.Joiner;
+import io.regent.admin.disk.BrokerProperties;
+import io.regent.admin.disk.DirectoryLocks;
 import io.regent.admin.output.Output;
 import io.regent.cli.common.DryRunOption;
-import io.regent.migration.DirectoryLocks;
 import io.regent.migration.KRaftNode;
 import io.regent.migration.NodeDirectories;
-import io.regent.migration.OldProperties;
+import io.regent.migration.Problem;
 import io.regent.migration.StepReport;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -22,10 +23,10 @@ final class UndoCommand extends StepCommand {
     private NodeOptions nodeOptions;
 
     @Override
-    int run(OldProperties old, Output output, StepReport report) throws IOException {
+    int run(BrokerProperties old, Output output, StepReport report) throws IOException {
         KRaftNode node = nodeOptions.node(old);
         try (DirectoryLocks locks = new DirectoryLocks()) {
-            locks.take(node.directories(), report);
+            locks.take(node.directories(), used -> report.add(Problem.DIRECTORY_IN_USE, used));
             NodeDirectories directories = new NodeDirectories(node, report);
             directories.checkOwn();
             if (report.hasErrors()) {

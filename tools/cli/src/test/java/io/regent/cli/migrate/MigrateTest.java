@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.admin.connect.ClientSettings;
+import io.regent.admin.disk.BrokerProperties;
+import io.regent.admin.disk.DirectoryLocks;
 import io.regent.broker.log.directory.DirectoryIdentity;
 import io.regent.broker.security.token.Token;
 import io.regent.broker.security.token.TokenLayout;
@@ -25,12 +27,10 @@ import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.ObsoleteClaimsZnode;
 import io.regent.metadata.znode.PlanZnodes;
 import io.regent.metadata.znode.ProducerIdBlockZnode;
-import io.regent.migration.DirectoryLocks;
 import io.regent.migration.Export;
 import io.regent.migration.KRaftNode;
 import io.regent.migration.NodeDirectories;
 import io.regent.migration.NodeDirectories.Step;
-import io.regent.migration.OldProperties;
 import io.regent.migration.StepReport;
 import io.regent.migration.Verification;
 import io.regent.testing.TestPorts;
@@ -230,7 +230,7 @@ class MigrateTest {
         cluster.file("second", "zookeeper.connect=127.0.0.1:1\npassword.encoder.secret=second");
         cluster.config(
                 "brokers/1",
-                OldProperties.read(cluster.path("second"), Map.of())
+                BrokerProperties.read(cluster.path("second"), Map.of())
                         .passwords()
                         .encrypt(Map.of(key, "hush", "listeners", "PLAINTEXT://:1234")));
         cluster.refuses(EXPORT, "password-undecryptable");
@@ -550,7 +550,7 @@ class MigrateTest {
     void checkAcceptsALockedDirectoryThatApplyRefuses() throws Exception {
         export();
         try (DirectoryLocks broker = new DirectoryLocks()) {
-            broker.take(List.of(cluster.path("b")), new StepReport());
+            broker.take(List.of(cluster.path("b")), used -> {});
             cluster.refuses(APPLY, "directory-in-use");
             cluster.refuses("undo ~/old", "directory-in-use");
             assertThat(cluster.run("check ~/old").exitsWith(0).out())

@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
  * line affects only its own partition.
  */
 public final class OffsetCheckpointFile {
-    static final String RECOVERY_POINT = "recovery-point-offset-checkpoint";
+    public static final String RECOVERY_POINT = "recovery-point-offset-checkpoint";
     static final String LOG_START = "log-start-offset-checkpoint";
-    static final String REPLICATION = "replication-offset-checkpoint";
-    static final String CLEANER = "cleaner-offset-checkpoint";
+    public static final String REPLICATION = "replication-offset-checkpoint";
+    public static final String CLEANER = "cleaner-offset-checkpoint";
 
     private static final int VERSION = 0;
     private static final Pattern SPACES = Pattern.compile("\\s+");
@@ -33,6 +33,11 @@ public final class OffsetCheckpointFile {
 
     OffsetCheckpointFile(File logDir, String name) throws IOException {
         this.file = new CheckpointFile<>(new File(logDir, name), VERSION, new Formatter());
+    }
+
+    /** Reads a file without creating it. A missing file has no offsets. */
+    public static Map<TopicPartition, Long> readIfExists(File logDir, String name) throws IOException {
+        return new File(logDir, name).exists() ? new OffsetCheckpointFile(logDir, name).read() : Map.of();
     }
 
     /** @throws IOException when the file cannot be read, or is another kind of file */

@@ -1,4 +1,4 @@
-package io.regent.migration;
+package io.regent.admin.disk;
 
 import com.google.common.io.Closer;
 import java.io.File;
@@ -7,11 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.server.util.FileLock;
 
 /** The locks that a broker takes on its directories, so that none starts while they are changed. One thread. */
 public final class DirectoryLocks implements AutoCloseable {
-    static final String FILE_NAME = ".lock";
+    public static final String FILE_NAME = ".lock";
 
     private final Closer held = Closer.create();
     private final List<Path> found = new ArrayList<>();
@@ -20,7 +21,7 @@ public final class DirectoryLocks implements AutoCloseable {
      * Skips directories that are missing or not writable, which other checks report. A lock file that is created here
      * is deleted again.
      */
-    public void take(List<Path> directories, StepReport report) throws IOException {
+    public void take(List<Path> directories, Consumer<Path> onInUse) throws IOException {
         for (Path directory : directories.stream()
                 .filter(Files::isDirectory)
                 .filter(Files::isWritable)
@@ -30,7 +31,7 @@ public final class DirectoryLocks implements AutoCloseable {
             FileLock lock = new FileLock(file);
             held.register(lock::unlockAndClose);
             if (!lock.tryLock()) {
-                report.add(Problem.DIRECTORY_IN_USE, directory);
+                onInUse.accept(directory);
             } else if (existed) {
                 found.add(file.toPath());
             } else {

@@ -1,4 +1,4 @@
-package io.regent.migration;
+package io.regent.admin.disk;
 
 import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
@@ -30,11 +30,11 @@ import org.apache.kafka.common.config.ConfigDef;
  * @param given its values, with the overrides
  * @param resolved the same, with the variables of {@code config.providers} replaced
  */
-public record OldProperties(String text, Map<String, String> given, Map<String, String> resolved) {
+public record BrokerProperties(String text, Map<String, String> given, Map<String, String> resolved) {
     private static final int SESSION_TIMEOUT_MS = 18_000;
 
     /** @throws CommandFailure unless it is the readable file of a ZooKeeper-mode broker */
-    public static OldProperties read(Path file, Map<String, String> overrides) {
+    public static BrokerProperties read(Path file, Map<String, String> overrides) {
         InputFile.require(file);
         if (!Files.isRegularFile(file)) {
             throw new CommandFailure(file + " is not a regular file");
@@ -42,12 +42,12 @@ public record OldProperties(String text, Map<String, String> given, Map<String, 
         Map<String, String> given = InputFile.properties(file, overrides).values();
         if (!given.getOrDefault("process.roles", "").isBlank()
                 || given.getOrDefault("zookeeper.connect", "").isBlank()) {
-            throw new CommandFailure(
-                    file
-                            + " has process.roles, or no zookeeper.connect; give the broker's properties from before the migration");
+            throw new CommandFailure(file
+                    + " has process.roles, or no zookeeper.connect; give the properties of a broker"
+                    + " in ZooKeeper mode, from before the migration if there was one");
         }
         try {
-            return new OldProperties(Files.readString(file, StandardCharsets.ISO_8859_1), given, resolve(given));
+            return new BrokerProperties(Files.readString(file, StandardCharsets.ISO_8859_1), given, resolve(given));
         } catch (IOException e) {
             throw new CommandFailure("cannot read " + file + ": " + DurableFiles.reason(e), e);
         }
@@ -57,12 +57,12 @@ public record OldProperties(String text, Map<String, String> given, Map<String, 
         return Map.copyOf(new AbstractConfig(new ConfigDef(), values, false).originalsStrings());
     }
 
-    ZkSettings zooKeeper() {
+    public ZkSettings zooKeeper() {
         return zooKeeper(resolved);
     }
 
     /** Empty unless the ACLs are in another ZooKeeper than the cluster. */
-    Optional<ZkSettings> aclZooKeeper() {
+    public Optional<ZkSettings> aclZooKeeper() {
         return Optional.of(zooKeeper(AuthorizerKeys.withOwnZooKeeper(resolved)))
                 .filter(own -> !own.connect().equals(zooKeeper().connect()));
     }
@@ -90,13 +90,18 @@ public record OldProperties(String text, Map<String, String> given, Map<String, 
     }
 
     /** The default retention time of topics; negative if it is unlimited. */
-    Duration retention() {
+    public Duration retention() {
         AbstractConfig keys = parsed("log.retention.");
         return Optional.ofNullable(keys.getLong("log.retention.ms"))
                 .map(Duration::ofMillis)
                 .or(() -> Optional.ofNullable(keys.getInt("log.retention.minutes"))
                         .map(Duration::ofMinutes))
                 .orElseGet(() -> Duration.ofHours(keys.getInt("log.retention.hours")));
+    }
+
+    /** The value of a broker's key, with its type; the default if it is not set. */
+    public Object value(String key) {
+        return parsed(key).values().get(key);
     }
 
     /** Empty if the id was generated, and so is only in the log directories. */
@@ -119,6 +124,6 @@ public record OldProperties(String text, Map<String, String> given, Map<String, 
     /** Shows no values, as some are passwords. */
     @Override
     public String toString() {
-        return "OldProperties" + given.keySet();
+        return "BrokerProperties" + given.keySet();
     }
 }

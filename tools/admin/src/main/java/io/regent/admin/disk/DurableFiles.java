@@ -1,4 +1,4 @@
-package io.regent.migration;
+package io.regent.admin.disk;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.common.PrivateFiles;
@@ -32,7 +32,7 @@ public final class DurableFiles {
     }
 
     /** Replaces a file that holds no secret, and keeps its owner and permissions. */
-    static void rewrite(Path file, byte[] content) throws IOException {
+    public static void rewrite(Path file, byte[] content) throws IOException {
         finish(Files.copy(file, begin(file), StandardCopyOption.COPY_ATTRIBUTES), content, file);
     }
 
@@ -49,7 +49,7 @@ public final class DurableFiles {
     }
 
     /** Leaves a directory that exists as it is. */
-    static void createDirectory(Path directory, Path model) throws IOException {
+    public static void createDirectory(Path directory, Path model) throws IOException {
         if (!Files.isDirectory(directory)) {
             handOver(Files.createDirectories(directory), model);
             Utils.flushDir(parent(directory));
@@ -63,7 +63,7 @@ public final class DurableFiles {
     }
 
     /** Deletes a file or an empty directory if it exists, and what an interrupted write has left of it. */
-    static void delete(Path file) throws IOException {
+    public static void delete(Path file) throws IOException {
         Files.deleteIfExists(unfinished(file));
         if (Files.deleteIfExists(file)) {
             Utils.flushDir(parent(file));
@@ -71,12 +71,12 @@ public final class DurableFiles {
     }
 
     /** Where a file is written before it gets its name. */
-    static Path unfinished(Path file) {
+    public static Path unfinished(Path file) {
         return file.resolveSibling(file.getFileName() + ".unfinished");
     }
 
     /** Sorted; empty if the directory does not exist. */
-    static List<Path> list(Path directory) throws IOException {
+    public static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.sorted().toList();
         } catch (NoSuchFileException e) {

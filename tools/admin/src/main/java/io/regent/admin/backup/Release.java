@@ -1,0 +1,70 @@
+package io.regent.admin.backup;
+
+import io.regent.admin.common.CommandFailure;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.znode.ConfigZnode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * The end of the {@link Hold} on one topic. Pure.
+ *
+ * @param saved the topic's overrides in the backup
+ * @param result the overrides that replace those of the hold; the brokers' defaults apply to the other keys
+ * @param obstacles why the hold stays; empty if it ends
+ */
+public record Release(String topic, Map<String, String> saved, Map<String, String> result, List<String> obstacles) {
+
+    /**
+     * Decides each topic that is on hold.
+     *
+     * @param accepted topics whose settings the operator has checked
+     */
+    static List<Release> of(ZnodeTree backup, List<Listing> listings, ZnodeTree current, Set<String> accepted) {
+        for (String topic : accepted) {
+            if (current.assignments(topic).isEmpty()) {
+                throw new CommandFailure("there is no topic " + topic);
+            }
+        }
+        Map<String, List<Replica>> replicas = Replica.byTopic(listings);
+        List<Release> releases = new ArrayList<>();
+        for (String topic : current.topics()) {
+            Map<String, String> config =
+                    current.config(ConfigZnode.topicPath(topic)).orElse(Map.of());
+            if (Hold.isOn(config)) {
+                List<Replica> logs = replicas.getOrDefault(topic, List.of());
+                SavedSettings settings = SavedSettings.of(backup, topic, current.topicId(topic), logs);
+                int partitions = current.assignments(topic).size();
+                List<String> obstacles = new ArrayList<>(settings.doubts());
+                if (logs.stream()
+                                .map(replica -> replica.log().partition())
+                                .distinct()
+                                .count()
+                        < partitions) {
+                    obstacles.add("a partition is in none of the listings");
+                }
+                if (Hold.isOn(settings.overrides())) {
+                    obstacles.add("it was already on hold in the backup");
+                }
+                if (accepted.contains(topic)) {
+                    obstacles.clear();
+                }
+                // An unclean election would not wait for the latest log.
+                if (IntStream.range(0, partitions)
+                        .anyMatch(number ->
+                                !current.state(new PartitionId(topic, number)).hasLeader())) {
+                    obstacles.add("a partition has no leader");
+                }
+                releases.add(new Release(
+                        topic,
+                        settings.overrides(),
+                        Hold.keysIn(Hold.lifted(config, settings.overrides())),
+                        obstacles));
+            }
+        }
+        return releases;
+    }
+}

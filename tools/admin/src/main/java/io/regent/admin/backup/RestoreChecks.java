@@ -1,0 +1,74 @@
+package io.regent.admin.backup;
+
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.output.Output;
+import io.regent.metadata.znode.ClusterIdZnode;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** When the steps of a restore may run. Each method throws a {@link CommandFailure} that says why not. Pure. */
+final class RestoreChecks {
+    private RestoreChecks() {}
+
+    static void requireStopped(ZnodeTree current) {
+        List<String> nodes = current.ephemeral().stream()
+                .filter(path -> !path.startsWith("/consumers/"))
+                .sorted()
+                .toList();
+        if (!nodes.isEmpty()) {
+            Set<Integer> brokers = new TreeSet<>(current.registeredBrokers());
+            throw new CommandFailure(
+                    "still registered: " + (brokers.isEmpty() ? nodes.getFirst() : Output.brokers(brokers))
+                            + "; stop all nodes, and wait until their sessions have ended");
+        }
+    }
+
+    /**
+     * Nothing may be overwritten that is not in the backup. A broker that has met an empty ZooKeeper leaves a new
+     * cluster id, but no topic or user.
+     */
+    static void requireReplaceable(ZnodeTree current, Backup backup) {
+        if (current.restore().isPresent()) {
+            requireCluster("the restore that has begun", current.restore().get().clusterId(), backup);
+            return;
+        }
+        boolean isUnused = current.topics().isEmpty()
+                && current.znodes().keySet().stream().noneMatch(path -> path.startsWith("/config/users/"));
+        if (!isUnused && !current.znodes().equals(backup.tree().znodes())) {
+            current.clusterId().ifPresent(id -> requireCluster("the data in ZooKeeper", id, backup));
+            throw new CommandFailure("ZooKeeper holds topics or users, and differs from the backup. Start it with"
+                    + " empty data, or restore its present data from a new \"regent backup create\"");
+        }
+    }
+
+    static void requireCluster(String subject, String clusterId, Backup backup) {
+        if (!clusterId.equals(backup.clusterId())) {
+            throw new CommandFailure(
+                    subject + " is of cluster " + clusterId + ", but the backup is of " + backup.clusterId());
+        }
+    }
+
+    static void requireMatching(List<Listing> listings, Backup backup) {
+        Set<Integer> seen = new HashSet<>();
+        for (Listing listing : listings) {
+            requireCluster("the listing of broker " + listing.broker(), listing.clusterId(), backup);
+            if (!seen.add(listing.broker())) {
+                throw new CommandFailure(
+                        "broker " + listing.broker() + " has two listings; give one with all its log.dirs");
+            }
+        }
+    }
+
+    static void requireCurrent(List<Listing> listings, ClusterIdZnode.Restore restore) {
+        List<Integer> stale = listings.stream()
+                .filter(listing -> !listing.restoreId().equals(restore.id()))
+                .map(Listing::broker)
+                .toList();
+        if (!stale.isEmpty()) {
+            throw new CommandFailure("the logs of " + Output.brokers(stale)
+                    + " were listed for another restore, and may have changed; run \"regent backup logs\" again");
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.regent.admin.backup;
+
+import com.google.common.collect.Lists;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.Background;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.controller.zk.shared.EntityConfigs;
+import io.regent.metadata.znode.ClusterIdZnode;
+import io.regent.metadata.znode.ConfigZnode;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** The steps of a restore that write to ZooKeeper. Without {@code execute} they only check and decide. They block. */
+public record RestoreSteps(ZnodeStore store, Backup backup, boolean execute) {
+    /** How many configurations are changed at once. */
+    private static final int WINDOW = 100;
+
+    /** A restore that has already begun keeps its id, so its listings stay valid. */
+    public void begin() {
+        ZnodeTree current = store.read();
+        RestoreChecks.requireStopped(current);
+        RestoreChecks.requireReplaceable(current, backup);
+        if (execute && current.restore().isEmpty()) {
+            store.begin(
+                    new ClusterIdZnode.Restore(
+                            backup.clusterId(), UUID.randomUUID().toString()),
+                    current,
+                    backup.tree());
+        }
+    }
+
+    /** Writes nothing if the plan is refused. */
+    public RestorePlan restore(List<Listing> listings, RestorePlan.Choices choices) {
+        ClusterIdZnode.Restore restore = store.restore();
+        RestoreChecks.requireCluster("the restore that has begun", restore.clusterId(), backup);
+        RestoreChecks.requireMatching(listings, backup);
+        RestoreChecks.requireCurrent(listings, restore);
+        RestorePlan plan = RestorePlan.of(backup.tree(), listings, choices);
+        OptionalInt claim = execute && !plan.isRefused() ? OptionalInt.of(store.claim(restore)) : OptionalInt.empty();
+        ZnodeTree current = store.read();
+        RestoreChecks.requireStopped(current);
+        if (claim.isPresent()) {
+            ZnodeTree wanted =
+                    RestoredZnodes.of(backup, plan, listings, store.settings().chroot(), System.currentTimeMillis());
+            store.replace(current, wanted, claim.getAsInt());
+        }
+        return plan;
+    }
+
+    /** Ends the holds that have no obstacle, and notifies the running brokers. */
+    public List<Release> finish(OperatedCluster cluster, List<Listing> listings, Set<String> accepted) {
+        Backup now = Backup.of(store.read(), store.settings().chroot(), System.currentTimeMillis());
+        RestoreChecks.requireCluster("the data in ZooKeeper", now.clusterId(), backup);
+        RestoreChecks.requireMatching(listings, backup);
+        List<Release> releases = Release.of(backup.tree(), listings, now.tree(), accepted);
+        if (execute) {
+            Lists.partition(
+                            releases.stream()
+                                    .filter(release -> release.obstacles().isEmpty())
+                                    .toList(),
+                            WINDOW)
+                    .forEach(window -> lift(cluster, window));
+        }
+        return releases;
+    }
+
+    private static void lift(OperatedCluster cluster, List<Release> releases) {
+        EntityConfigs configs = new EntityConfigs(cluster.session());
+        try {
+            cluster.await(CompletableFuture.allOf(releases.stream()
+                    .map(release -> configs.change(
+                            ConfigZnode.EntityType.TOPICS,
+                            release.topic(),
+                            config -> Hold.lifted(config, release.saved())))
+                    .toArray(CompletableFuture[]::new)));
+        } catch (CompletionException e) {
+            throw new CommandFailure(Background.reason(e), e);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.regent.admin.backup;
+
+import com.google.common.primitives.Longs;
+import io.regent.metadata.TopicId;
+import io.regent.metadata.znode.ConfigZnode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
+
+/**
+ * What a backup says about a topic's settings. Pure.
+ *
+ * @param doubts why these may not be the settings with which the topic last ran
+ */
+record SavedSettings(Map<String, String> overrides, List<String> doubts) {
+    /** Brokers look for expired segments every five minutes by default. */
+    private static final long GRACE_MS = Duration.ofMinutes(10).toMillis();
+
+    private static final String INTERNAL_SEGMENT_BYTES = "104857600";
+
+    /** Whether the backup knows the topic with this id. If either lacks an id, the name has to suffice. */
+    static boolean isSameTopic(ZnodeTree saved, String topic, TopicId id) {
+        TopicId savedId = saved.topicId(topic);
+        return !saved.assignments(topic).isEmpty() && (!savedId.isPresent() || savedId.equals(id));
+    }
+
+    static SavedSettings of(ZnodeTree saved, String topic, TopicId id, List<Replica> replicas) {
+        Optional<Map<String, String>> known =
+                saved.config(ConfigZnode.topicPath(topic)).filter(config -> isSameTopic(saved, topic, id));
+        if (known.isEmpty()) {
+            return Topic.isInternal(topic)
+                    ? new SavedSettings(internal(topic, replicas), List.of())
+                    : new SavedSettings(Map.of(), List.of("the backup does not have its settings"));
+        }
+        SortedSet<String> doubts = new TreeSet<>();
+        Map<Integer, Map<String, String>> byBroker = new HashMap<>();
+        for (Replica replica : replicas) {
+            doubts.addAll(contradictions(
+                    replica.log(),
+                    byBroker.computeIfAbsent(
+                            replica.broker(), broker -> effective(saved, known.get(), replica.listing()))));
+        }
+        return new SavedSettings(known.get(), List.copyOf(doubts));
+    }
+
+    /** What brokers with default properties give an internal topic. */
+    private static Map<String, String> internal(String topic, List<Replica> replicas) {
+        Map<String, String> config = new TreeMap<>();
+        config.put(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT);
+        config.put(TopicConfig.SEGMENT_BYTES_CONFIG, INTERNAL_SEGMENT_BYTES);
+        config.put(TopicConfig.COMPRESSION_TYPE_CONFIG, "producer");
+        if (topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME)) {
+            long copies = replicas.stream()
+                    .filter(replica -> replica.log().partition() == 0)
+                    .count();
+            config.put(TopicConfig.COMPRESSION_TYPE_CONFIG, "uncompressed");
+            config.put(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, copies > 2 ? "2" : "1");
+            config.put(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, "false");
+        }
+        return config;
+    }
+
+    private static Map<String, String> effective(ZnodeTree saved, Map<String, String> overrides, Listing broker) {
+        Map<String, String> values = new HashMap<>(broker.defaults());
+        for (String entity : List.of(ConfigZnode.DEFAULT_ENTITY, Integer.toString(broker.broker()))) {
+            saved.config(ConfigZnode.path(ConfigZnode.EntityType.BROKERS, entity))
+                    .ifPresent(dynamic -> values.replaceAll((key, value) -> dynamic.getOrDefault("log." + key, value)));
+        }
+        values.replaceAll(overrides::getOrDefault);
+        return values;
+    }
+
+    private static List<String> contradictions(Listing.Log log, Map<String, String> config) {
+        String policy = config.get(TopicConfig.CLEANUP_POLICY_CONFIG);
+        String retentionMs = config.get(TopicConfig.RETENTION_MS_CONFIG);
+        String retentionBytes = config.get(TopicConfig.RETENTION_BYTES_CONFIG);
+        boolean deletes = policy.contains(TopicConfig.CLEANUP_POLICY_DELETE);
+        List<String> found = new ArrayList<>();
+        if (deletes && exceeds(log.keptMs() - GRACE_MS, retentionMs)) {
+            found.add("it has older records than retention.ms=" + retentionMs + " keeps");
+        }
+        if (deletes && exceeds(log.keptBytes(), retentionBytes)) {
+            found.add("it has more records than retention.bytes=" + retentionBytes + " keeps");
+        }
+        if (log.compacted() && !policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
+            found.add("it was compacted, despite cleanup.policy=" + policy);
+        }
+        return found;
+    }
+
+    private static boolean exceeds(long kept, String limit) {
+        Long parsed = Longs.tryParse(limit.strip());
+        return parsed == null || (parsed >= 0 && kept > parsed);
+    }
+}

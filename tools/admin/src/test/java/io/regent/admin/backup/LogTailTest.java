@@ -1,0 +1,56 @@
+package io.regent.admin.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.primitives.Bytes;
+import io.regent.admin.disk.LogFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogTailTest {
+    @TempDir
+    private Path log;
+
+    @Test
+    void aLogEndsBeforeItsFirstDamagedBatchAndIsNotChanged() throws IOException {
+        byte[] flipped = batch(1, 4);
+        flipped[flipped.length - 1] ^= 1;
+        for (byte[] damaged : List.of(flipped, new byte[100], Arrays.copyOf(batch(1, 4), 30))) {
+            byte[] content = Bytes.concat(batch(0, 3), damaged);
+            List<Path> segments = List.of(segment(0, content), segment(2, batch(2, 5)));
+            assertThat(LogTail.read(segments, 0)).isEqualTo(new LogTail(1, 3, 7));
+            assertThat(segments.getFirst()).hasBinaryContent(content);
+        }
+    }
+
+    @Test
+    void anEmptyLastSegmentEndsAtItsBaseOffset() throws IOException {
+        assertThat(LogTail.read(List.of(segment(40, new byte[0])), 0).endOffset())
+                .isEqualTo(40);
+    }
+
+    @Test
+    void anEpochThatBeginsBeyondTheEndDoesNotCount() throws IOException {
+        Files.writeString(log.resolve("leader-epoch-checkpoint"), "0\n3\n1 0\n2 5\n3 6\n");
+        assertThat(LogFiles.lastEpoch(log, 5)).isEqualTo(2);
+    }
+
+    private Path segment(long baseOffset, byte[] content) throws IOException {
+        return Files.write(log.resolve("%020d.log".formatted(baseOffset)), content);
+    }
+
+    private static byte[] batch(long offset, int epoch) {
+        return Utils.toArray(
+                MemoryRecords.withRecords(offset, Compression.NONE, epoch, new SimpleRecord(7, new byte[1]))
+                        .buffer());
+    }
+}

@@ -1,0 +1,284 @@
+package io.regent.admin.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.regent.metadata.Assignment;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.Throttle;
+import io.regent.metadata.TopicId;
+import io.regent.metadata.znode.ConfigZnode;
+import io.regent.metadata.znode.PartitionStateZnode;
+import io.regent.metadata.znode.ProducerIdBlockZnode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The backup has the topic "t", whose partition is on brokers 2 and 1. Brokers 1 to 3 are listed. */
+class RestorePlanTest {
+    private static final String ID = new TopicId(1, 1).toString();
+    private static final String NEW_ID = new TopicId(2, 2).toString();
+    private static final long DAY_MS = 86_400_000;
+
+    private final ZnodeTree saved = new ZnodeTree(new TreeMap<>(), new ArrayList<>(), List.of(), 4);
+    private final Map<Integer, List<Listing.Log>> logs = new TreeMap<>();
+    private final RestorePlan.Choices choices =
+            new RestorePlan.Choices(new HashSet<>(), new HashSet<>(), new HashMap<>());
+
+    @BeforeEach
+    void backUp() {
+        znode("/", "");
+        znode("/cluster/id", "{'id':'c'}");
+        assign("'partitions':{'0':[2,1]}");
+        config("topics/t", Map.of());
+        List.of(1, 2, 3).forEach(broker -> logs.put(broker, new ArrayList<>()));
+    }
+
+    @Test
+    void theLongestLogOfTheLatestEpochIsTheOnlyMemberOfTheIsr() {
+        log(1, ID, 4, 90);
+        log(2, ID, 5, 20);
+        log(3, ID, 5, 21);
+        assertThat(partition(0))
+                .isEqualTo(new RestorePlan.RestoredPartition(Replicas.of(2, 1, 3), Replicas.of(3), 100_005));
+    }
+
+    @Test
+    void anUnchangedPartitionKeepsItsPreferredLeaderAndExceedsTheSavedEpoch() {
+        logs("t", 0, ID, 1, 2);
+        znode(
+                "/brokers/topics/t/partitions/0/state",
+                "{'leader':1,'leader_epoch':200000,'isr':[1],'controller_epoch':1}");
+        assertThat(differences()).isEmpty();
+        assertThat(partition(0))
+                .isEqualTo(new RestorePlan.RestoredPartition(Replicas.of(2, 1), Replicas.of(2), 300_000));
+    }
+
+    @Test
+    void anEmptyLogNeverLeadsBeforeOneWithRecords() {
+        log(1, "", 1, 5);
+        log(2, "", 9, 0);
+        assertThat(partition(0).isr()).isEqualTo(Replicas.of(1));
+    }
+
+    @Test
+    void newTopicsAndNewOrMovedPartitionsFollowTheDisks() {
+        logs("t", 0, ID, 1, 3);
+        logs("t", 1, ID, 2, 3);
+        logs("u", 0, NEW_ID, 3);
+        assertThat(differences())
+                .containsExactly("partitions-added t", "replicas-changed t-0", "topic-created u", "settings-differ u");
+        assertThat(restored(0).assignments("t"))
+                .extracting(Assignment::replicas)
+                .containsExactly(Replicas.of(1, 3), Replicas.of(3, 2));
+        assertThat(restored(0).topicId("u")).hasToString(NEW_ID);
+    }
+
+    @Test
+    void aRecreatedTopicInheritsNeitherIdNorSettings() {
+        config("topics/t", Map.of("cleanup.policy", "compact"));
+        logs("t", 0, NEW_ID, 3);
+        assertThat(differences()).containsExactly("topic-recreated t", "settings-differ t");
+        assertThat(restored(0).topicId("t")).hasToString(NEW_ID);
+        assertThat(plan().topics().getFirst().config()).doesNotContainKey("cleanup.policy");
+    }
+
+    @Test
+    void logsWithDifferentIdsNeedAChoice() {
+        log(1, ID, 9, 900);
+        log(2, NEW_ID, 0, 1);
+        log(3, "", 9, 900);
+        assertRefused("topic-ambiguous t");
+        choices.topicIds().put("t", "typo");
+        assertThatThrownBy(this::plan).hasMessage("no log of t has the id typo");
+        choices.topicIds().put("t", NEW_ID);
+        assertThat(partition(0).replicas()).isEqualTo(Replicas.of(2, 3));
+        assertThat(partition(0).isr()).isEqualTo(Replicas.of(2));
+    }
+
+    @Test
+    void eachBrokerOfTheBackupIsListedOrGivenUp() {
+        saved.ephemeral().add("/brokers/ids/7");
+        logs.remove(2);
+        logs("t", 0, ID, 1);
+        assertRefused("broker-not-listed 2", "broker-not-listed 7");
+        choices.withoutBrokers().addAll(List.of(2, 7));
+        assertThat(partition(0).replicas()).isEqualTo(Replicas.of(2, 1));
+        assertThat(partition(0).isr()).isEqualTo(Replicas.of(1));
+    }
+
+    @Test
+    void aPartitionWhoseBrokersAreAllGivenUpStaysWithThem() {
+        choices.withoutBrokers().addAll(List.of(1, 2));
+        assertThat(partition(0).isr()).isEqualTo(Replicas.of(2, 1));
+    }
+
+    @Test
+    void tooFewLogsAndGapsBetrayAnUnlistedBroker() {
+        logs("t", 0, ID, 1);
+        logs("u", 1, NEW_ID, 1);
+        assertRefused("logs-missing t", "logs-missing u");
+        choices.acceptMissing().addAll(List.of("t", "u"));
+        assertThat(restored(0).assignments("u")).hasSize(2).allMatch(Assignment::exists);
+    }
+
+    @Test
+    void aTopicWithoutLogsIsLeftOutOnceThatIsAccepted() {
+        assertRefused("logs-missing t");
+        choices.acceptMissing().add("t");
+        assertThat(restored(0).znodes()).doesNotContainKeys("/brokers/topics/t", "/config/topics/t");
+    }
+
+    @Test
+    void pendingDeletionsReassignmentsAndPlansDoNotRunAgain() {
+        String[] requests = {"/admin/delete_topics/t", "/admin/reassign_partitions", "/regent/plan", "/regent/brokers"};
+        Stream.of(requests).forEach(path -> znode(path, ""));
+        assertThat(differences()).containsExactly("topic-left-out t");
+        assign("'partitions':{'0':[3,2,1]},'adding_replicas':{'0':[3]},'removing_replicas':{'0':[1]}");
+        logs("t", 0, ID, 1, 2, 3);
+        config("brokers/1", Map.of(Throttle.LEADER_RATE, "5"));
+        znode(
+                "/regent/throttles",
+                "{'version':1,'configs':[{'path':'/config/brokers/1','keys':[{'key':'" + Throttle.LEADER_RATE
+                        + "','value':'5','replaced':'9'}]}]}");
+        assertThat(differences()).containsExactly("deletion-cancelled t");
+        assertThat(restored(0).znodes()).doesNotContainKeys(requests);
+        assertThat(restored(0).assignments("t")).containsExactly(Assignment.of(Replicas.of(3, 2, 1)));
+        assertThat(restored(0).config("/config/brokers/1")).contains(Map.of(Throttle.LEADER_RATE, "9"));
+    }
+
+    @Test
+    void producerIdsExceedThoseOfTheBackupAndOfAnEarlierRestore() {
+        logs("t", 0, ID, 1, 2);
+        znode(ProducerIdBlockZnode.PATH, "{'version':1,'broker':1,'block_start':'5000','block_end':'5999'}");
+        assertThat(firstProducerId(0)).isGreaterThan(1_000_005_999);
+        assertThat(firstProducerId(2 * DAY_MS)).isGreaterThan(firstProducerId(DAY_MS) + 1_000_000_000);
+    }
+
+    @Test
+    void anInternalTopicThatIsNewerThanTheBackupIsCompacted() {
+        logs("__consumer_offsets", 0, NEW_ID, 1);
+        assertThat(plan().topics().getFirst().config()).containsEntry("cleanup.policy", "compact");
+    }
+
+    @Test
+    void settingsThatTheLogsContradictStayOnHoldUntilAccepted() {
+        config("brokers/<default>", Map.of("log.retention.bytes", "10"));
+        logs("t", 0, ID, 1);
+        logs.get(2).add(new Listing.Log("t", 0, ID, 1, 1, 2 * DAY_MS, 11, true));
+        assertThat(differences()).containsOnly("settings-differ t");
+        assertThat(release(running(), Set.of()).obstacles())
+                .containsExactly(
+                        "it has more records than retention.bytes=10 keeps",
+                        "it has older records than retention.ms=86400000 keeps",
+                        "it was compacted, despite cleanup.policy=delete");
+        assertThat(release(running(), Set.of("t")).obstacles()).isEmpty();
+    }
+
+    @Test
+    void everyTopicIsOnHoldUntilItHasLeadersAndIsReleased() {
+        Map<String, String> own = Map.of("retention.ms", "5", "unclean.leader.election.enable", "true");
+        config("topics/t", own);
+        logs("t", 0, ID, 1, 2);
+        assertThat(restored(0).config("/config/topics/t").orElseThrow())
+                .containsEntry("retention.ms", Hold.VALUE)
+                .containsEntry("retention.bytes", Hold.VALUE)
+                .containsEntry("min.compaction.lag.ms", Hold.VALUE)
+                .containsEntry("unclean.leader.election.enable", "false");
+        assertThat(release(restored(0), Set.of("t")).obstacles()).containsExactly("a partition has no leader");
+        assertThat(release(running(), Set.of())).isEqualTo(new Release("t", own, own, List.of()));
+        assertThat(Release.of(saved, List.of(), running(), Set.of()).getFirst().obstacles())
+                .containsExactly("a partition is in none of the listings");
+    }
+
+    @Test
+    void aReleaseKeepsWhatWasSetSinceTheRestore() {
+        Map<String, String> config = Hold.on(Map.of());
+        config.put("retention.ms", "-1");
+        assertThat(Hold.lifted(config, Map.of("retention.ms", "5"))).isEqualTo(Map.of("retention.ms", "-1"));
+    }
+
+    private void znode(String path, String json) {
+        saved.znodes().put(path, new SavedZnode(json.replace("'", "\""), List.of()));
+    }
+
+    private void assign(String fields) {
+        znode("/brokers/topics/t", "{'version':3,'topic_id':'" + ID + "'," + fields + "}");
+    }
+
+    private void config(String entity, Map<String, String> config) {
+        saved.znodes().put("/config/" + entity, SavedZnode.of(ConfigZnode.encode(config), List.of()));
+    }
+
+    private void log(int broker, String id, int epoch, long end) {
+        logs.get(broker).add(new Listing.Log("t", 0, id, epoch, end, 0, 0, false));
+    }
+
+    private void logs(String topic, int partition, String id, int... brokers) {
+        IntStream.of(brokers)
+                .forEach(broker -> logs.get(broker).add(new Listing.Log(topic, partition, id, 1, 1, 0, 0, false)));
+    }
+
+    private List<Listing> listings() {
+        Map<String, String> defaults =
+                Map.of("retention.ms", Long.toString(DAY_MS), "retention.bytes", "-1", "cleanup.policy", "delete");
+        return logs.entrySet().stream()
+                .map(each -> new Listing("c", "r", each.getKey(), 0, defaults, each.getValue()))
+                .toList();
+    }
+
+    private RestorePlan plan() {
+        return RestorePlan.of(saved, listings(), choices);
+    }
+
+    private List<String> differences() {
+        return plan().differences().stream()
+                .map(each -> each.kind().code() + " " + each.subject())
+                .toList();
+    }
+
+    private void assertRefused(String... reasons) {
+        assertThat(plan().isRefused()).isTrue();
+        assertThat(differences()).contains(reasons);
+    }
+
+    private RestorePlan.RestoredPartition partition(int number) {
+        assertThat(plan().isRefused()).isFalse();
+        return plan().topics().getFirst().partitions().get(number);
+    }
+
+    private ZnodeTree restored(long nowMs) {
+        assertThat(plan().isRefused()).isFalse();
+        return RestoredZnodes.of(Backup.of(saved, "", 0), plan(), listings(), "", nowMs);
+    }
+
+    private long firstProducerId(long nowMs) {
+        return restored(nowMs)
+                .decoded(ProducerIdBlockZnode.PATH, ProducerIdBlockZnode::decode)
+                .orElseThrow()
+                .first();
+    }
+
+    private ZnodeTree running() {
+        ZnodeTree tree = restored(0);
+        tree.znodes()
+                .put(
+                        PartitionStateZnode.path("t", 0),
+                        SavedZnode.of(
+                                PartitionStateZnode.encode(PartitionState.first(1, Replicas.of(1), 1)), List.of()));
+        return tree;
+    }
+
+    private Release release(ZnodeTree current, Set<String> accepted) {
+        return Release.of(saved, listings(), current, accepted).getFirst();
+    }
+}

@@ -1,0 +1,96 @@
+package io.regent.cli.backup;
+
+import com.google.common.base.Joiner;
+import io.regent.admin.backup.Backup;
+import io.regent.admin.backup.Listing;
+import io.regent.admin.backup.Release;
+import io.regent.admin.backup.RestoreSteps;
+import io.regent.admin.backup.ZnodeStore;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.output.Document;
+import io.regent.admin.output.Output;
+import io.regent.cli.client.ClientOptions;
+import io.regent.cli.client.ExecuteOption;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code regent backup finish}. */
+@Command(
+        name = "finish",
+        description = {
+            "Step 4 of a restore, when the brokers run: resume retention and compaction.",
+            "Topics get the backup's settings, except those set since the restore. Exits with 1 if a topic stays on hold."
+        })
+final class FinishCommand implements Callable<Integer> {
+    @Mixin
+    private RestoreFiles files;
+
+    @Option(
+            names = "--accept",
+            split = ",",
+            paramLabel = "TOPIC",
+            description =
+                    "Also release these topics, although the backup lacks their settings or does not fit their logs.")
+    private Set<String> accepted = new HashSet<>();
+
+    @Mixin
+    private ExecuteOption execute;
+
+    @Mixin
+    private ClientOptions client;
+
+    @Override
+    public Integer call() {
+        Backup backup = files.backup();
+        List<Listing> listings = files.listings();
+        Output output = client.output();
+        List<Release> releases;
+        try (OperatedCluster cluster = client.openZooKeeper();
+                ZnodeStore store = Stores.of(cluster, output)) {
+            releases = new RestoreSteps(store, backup, execute.isGiven()).finish(cluster, listings, accepted);
+        }
+        Map<Boolean, List<Release>> isFree = releases.stream()
+                .collect(Collectors.partitioningBy(each -> each.obstacles().isEmpty()));
+        output.result(
+                releases.isEmpty() ? List.of("No topic is on hold.") : lines(isFree.get(true), isFree.get(false)),
+                Document.of("topics", releases.stream().map(this::json).toList()));
+        return Output.exitCode(isFree.get(false).isEmpty());
+    }
+
+    private Document json(Release release) {
+        String status = execute.isGiven() ? "released" : ExecuteOption.PLANNED;
+        return Document.of("topic", release.topic())
+                .with("status", release.obstacles().isEmpty() ? status : "held")
+                .with("overrides", release.result())
+                .with("obstacles", release.obstacles());
+    }
+
+    private List<String> lines(List<Release> free, List<Release> held) {
+        List<String> lines = new ArrayList<>();
+        if (!free.isEmpty()) {
+            lines.add("Retention and compaction " + (execute.isGiven() ? "now delete" : "would delete")
+                    + " records of these topics by these settings:");
+            free.forEach(each -> lines.add("  " + each.topic() + ": "
+                    + (each.result().isEmpty()
+                            ? "the brokers' defaults"
+                            : Joiner.on(", ").withKeyValueSeparator('=').join(each.result()))));
+        }
+        if (!held.isEmpty()) {
+            lines.add(
+                    "These topics stay on hold. Correct their settings with \"regent topic alter\", then use --accept:");
+            held.forEach(each -> lines.add("  " + each.topic() + ": " + String.join("; ", each.obstacles())));
+        }
+        if (!execute.isGiven()) {
+            lines.add(ExecuteOption.HINT);
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,118 @@
+package io.regent.cli.backup;
+
+import io.regent.admin.backup.Backup;
+import io.regent.admin.backup.Difference;
+import io.regent.admin.backup.Listing;
+import io.regent.admin.backup.RestorePlan;
+import io.regent.admin.backup.RestoreSteps;
+import io.regent.admin.backup.ZnodeStore;
+import io.regent.admin.common.Units;
+import io.regent.admin.output.Document;
+import io.regent.admin.output.Output;
+import io.regent.cli.client.ClientOptions;
+import io.regent.cli.client.ExecuteOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code regent backup restore}. */
+@Command(
+        name = "restore",
+        description = {
+            "Step 3 of a restore: compare the backup with the brokers' logs, and write ZooKeeper.",
+            "Retention, compaction and unclean elections are then on hold until \"regent backup finish\"."
+        })
+final class RestoreCommand implements Callable<Integer> {
+    @Mixin
+    private RestoreFiles files;
+
+    @Option(
+            names = "--without-broker",
+            split = ",",
+            paramLabel = "ID",
+            description = "Brokers that were removed or have lost disks. Their unlisted logs are given up.")
+    private Set<Integer> withoutBrokers = new HashSet<>();
+
+    @Option(
+            names = "--accept-missing",
+            split = ",",
+            paramLabel = "TOPIC",
+            description = "Topics that may lack logs, because they were deleted or have fewer replicas now.")
+    private Set<String> acceptMissing = new HashSet<>();
+
+    @Option(
+            names = "--topic-id",
+            paramLabel = "TOPIC=ID",
+            description = "The current id of a topic whose logs have different ids; may be repeated.")
+    private Map<String, String> topicIds = new HashMap<>();
+
+    @Mixin
+    private ExecuteOption execute;
+
+    @Mixin
+    private ClientOptions client;
+
+    @Override
+    public Integer call() {
+        Backup backup = files.backup();
+        List<Listing> listings = files.listings();
+        Output output = client.output();
+        RestorePlan plan;
+        try (ZnodeStore store = Stores.ofStoppedCluster(client, output)) {
+            plan = new RestoreSteps(store, backup, execute.isGiven())
+                    .restore(listings, new RestorePlan.Choices(withoutBrokers, acceptMissing, topicIds));
+        }
+        List<Integer> brokers = listings.stream().map(Listing::broker).sorted().toList();
+        String status = execute.isGiven() ? "restored" : ExecuteOption.PLANNED;
+        output.result(
+                lines(plan, brokers),
+                Document.of("status", plan.isRefused() ? "refused" : status)
+                        .with("brokers", brokers)
+                        .with("topics", plan.topics().size())
+                        .with(
+                                "differences",
+                                plan.differences().stream()
+                                        .map(RestoreCommand::json)
+                                        .toList()));
+        return Output.exitCode(!plan.isRefused());
+    }
+
+    private static Document json(Difference difference) {
+        return Document.of("code", difference.kind().code())
+                .with("refuses", difference.kind().refuses())
+                .with("subject", difference.subject())
+                .with("detail", difference.detail());
+    }
+
+    private List<String> lines(RestorePlan plan, List<Integer> brokers) {
+        List<String> lines = new ArrayList<>();
+        plan.differences().stream()
+                .collect(Collectors.groupingBy(Difference::kind, TreeMap::new, Collectors.toList()))
+                .forEach((kind, all) -> {
+                    lines.add((kind.refuses() ? "ERROR: " : "") + kind.heading() + ":");
+                    lines.addAll(Output.listed(all, all.size(), each -> each.subject() + ": " + each.detail()));
+                });
+        String scope = Units.count(plan.topics().size(), "topic") + " with the logs of "
+                + (brokers.isEmpty() ? "no broker" : Output.brokers(brokers));
+        if (plan.isRefused()) {
+            lines.add("Nothing was changed, because records could be lost.");
+        } else if (execute.isGiven()) {
+            lines.add("Restored " + scope + ".");
+            lines.add("Start the nodes. No record expires until you run \"regent backup finish\", so watch the disks.");
+        } else {
+            lines.add("Would restore " + scope
+                    + ". Check that no broker is missing, such as one added since the backup.");
+            lines.add(ExecuteOption.HINT);
+        }
+        return lines;
+    }
+}

@@ -147,6 +147,7 @@ class SecuredZooKeeperNodeTest {
         servers.add(new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
+                        "-Dlogback.configurationFile=../../conf/logback.xml",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Main.class.getName(),

@@ -67,7 +67,7 @@ class RightsConformanceIT {
     @Test
     @Order(2)
     void aclExplainAgreesWithTheDecisionsOnEveryRequest() {
-        // These need no ACL, or are refused because a feature is off.
+        // These need no ACL, or are refused because a feature is off. ExplainedRequestsTest has the features on.
         List<ApiKeys> undecided = List.of(
                 ApiKeys.API_VERSIONS,
                 ApiKeys.SASL_HANDSHAKE,

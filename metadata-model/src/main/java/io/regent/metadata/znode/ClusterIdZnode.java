@@ -9,6 +9,8 @@ public final class ClusterIdZnode {
 
     private static final String RESTORING = "regent_restoring";
     private static final String RESTORE_ID = "regent_restore_id";
+    private static final String REPLACED_ID = "regent_replaced_id";
+    private static final String WRITING = "regent_writing";
 
     private ClusterIdZnode() {}
 
@@ -17,14 +19,32 @@ public final class ClusterIdZnode {
      * or Regent can start.
      *
      * @param id tells this restore from all others
+     * @param replacedId the cluster id that ZooKeeper had before
+     * @param isWriting whether other znodes may have been changed
      */
-    public record Restore(String clusterId, String id) {}
+    public record Restore(String clusterId, String id, Optional<String> replacedId, boolean isWriting) {
+        /**
+         * What a restore adds to the epochs. Elections that have left no trace on any disk may be known to clients and
+         * in transaction markers.
+         */
+        public static final int EPOCH_GAP = 100_000;
+
+        public Restore writing() {
+            return new Restore(clusterId, id, replacedId, true);
+        }
+    }
 
     public static byte[] encodeRestore(Restore restore) {
         return Json.object(json -> {
             json.writeStringField("version", "1");
             json.writeStringField(RESTORING, restore.clusterId());
             json.writeStringField(RESTORE_ID, restore.id());
+            if (restore.replacedId().isPresent()) {
+                json.writeStringField(REPLACED_ID, restore.replacedId().get());
+            }
+            if (restore.isWriting()) {
+                json.writeStringField(WRITING, "true");
+            }
         });
     }
 
@@ -32,7 +52,11 @@ public final class ClusterIdZnode {
     public static Optional<Restore> decodeRestore(byte[] data) throws BadZnodeException {
         Tree tree = Tree.read(PATH, data);
         return tree.has(RESTORING)
-                ? Optional.of(new Restore(tree.text(RESTORING), tree.text(RESTORE_ID)))
+                ? Optional.of(new Restore(
+                        tree.text(RESTORING),
+                        tree.text(RESTORE_ID),
+                        tree.has(REPLACED_ID) ? Optional.of(tree.text(REPLACED_ID)) : Optional.empty(),
+                        tree.has(WRITING)))
                 : Optional.empty();
     }
 
@@ -47,7 +71,8 @@ public final class ClusterIdZnode {
         Tree tree = Tree.read(PATH, data);
         if (tree.has(RESTORING)) {
             throw new BadZnodeException(
-                    PATH, "the cluster is being restored; complete \"regent backup restore\" first");
+                    PATH,
+                    "the cluster is being restored; complete \"regent backup restore\", or run \"regent backup cancel\"");
         }
         String id = tree.text("id");
         if (id.isEmpty()) {

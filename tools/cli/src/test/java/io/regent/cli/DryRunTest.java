@@ -123,6 +123,7 @@ class DryRunTest {
             maintenance leave 2 LIVE
             backup begin ~/backup --zookeeper ZOOKEEPER/fresh
             backup restore ~/backup --without-broker 1,2 --zookeeper ZOOKEEPER/restoring
+            backup cancel --zookeeper ZOOKEEPER/restoring
             backup finish ~/backup --accept orders --zookeeper ZOOKEEPER
             migrate export ~/exported/old --output ~/export --controllers 1@127.0.0.1:9093
             migrate apply ~/exported/old --export ~/exported/export --output ~/new

@@ -6,6 +6,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
+import io.regent.metadata.znode.ClusterIdZnode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.LeaderAndIsrRequestData.LeaderAndIsrPartitionState;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds logs that a reassignment left on this broker. No StopReplica names such a log again if the controller died
@@ -25,6 +28,11 @@ import org.apache.kafka.common.requests.UpdateMetadataRequest;
  * the request does not name, or whose topic has no id or another one, is never stray.
  */
 final class StrayReplicas {
+    private static final Logger LOG = LoggerFactory.getLogger(StrayReplicas.class);
+
+    /** Less than a restore adds, because the log that it has not seen may be ahead of the others. */
+    private static final int RESTORED_EPOCH_LEAD = ClusterIdZnode.Restore.EPOCH_GAP / 2;
+
     private final int brokerId;
     private final LogManager logs;
     private final MetadataCache metadata;
@@ -79,15 +87,25 @@ final class StrayReplicas {
                 && state.isr().contains(state.leader());
     }
 
-    /** Whether the log here is of this topic, and knows of no later leader epoch. */
+    /** Whether the log here is of this topic, knows of no later leader epoch, and has missed no restore. */
     private boolean isOurs(TopicPartition partition, Uuid topicId, int leaderEpoch) {
         if (partitions.isOffline(partition)) {
             return false;
         }
         Optional<PartitionLog> log = logs.getLog(partition);
         int known = partitions.find(partition).map(Partition::leaderEpoch).orElse(-1);
-        return !topicId.equals(Uuid.ZERO_UUID)
-                && log.flatMap(PartitionLog::topicId).equals(Optional.of(topicId))
-                && leaderEpoch >= Math.max(known, log.get().latestEpoch().orElse(-1));
+        if (topicId.equals(Uuid.ZERO_UUID)
+                || !log.flatMap(PartitionLog::topicId).equals(Optional.of(topicId))) {
+            return false;
+        }
+        long lead = (long) leaderEpoch - Math.max(known, log.get().latestEpoch().orElse(-1));
+        if (lead >= RESTORED_EPOCH_LEAD) {
+            LOG.warn(
+                    "Keeping the unused log of {}: it is from before a restore of ZooKeeper, and may have records"
+                            + " that the partition's replicas lack",
+                    partition);
+            return false;
+        }
+        return lead >= 0;
     }
 }

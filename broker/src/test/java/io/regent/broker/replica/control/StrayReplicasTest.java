@@ -97,6 +97,14 @@ class StrayReplicasTest {
     }
 
     @Test
+    void aLogThatARestoreOfZooKeeperHasMissedIsKeptThoughItIsAheadOfTheOthers() throws Exception {
+        restart();
+        announce(moved(3 + 100_000));
+
+        assertThat(isHere()).isTrue();
+    }
+
+    @Test
     void olderMetadataDeletesNothing() throws Exception {
         announce(moved(4));
         assertThat(isHere()).isTrue();

@@ -2,6 +2,7 @@ package io.regent.admin.backup;
 
 import com.google.common.collect.Maps;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.TopicConfig;
 
@@ -48,6 +49,11 @@ final class Hold {
             }
         });
         return isOn(config) ? lifted : config;
+    }
+
+    /** The value of each key of a hold in this configuration; empty where the brokers' default applies. */
+    static Map<String, Optional<String>> replacements(Map<String, String> config) {
+        return Maps.toMap(OVERRIDES.keySet(), key -> Optional.ofNullable(config.get(key)));
     }
 
     /** The values that this configuration has for the keys of a hold. */

@@ -7,10 +7,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /** When the steps of a restore may run. Each method throws a {@link CommandFailure} that says why not. Pure. */
 final class RestoreChecks {
+    private static final Pattern USERS_DATA =
+            Pattern.compile("/(config/(users|clients|ips)|kafka-acl(-extended/[^/]+)?/[^/]+)/.+");
+
     private RestoreChecks() {}
+
+    static void requireUnwritten(ClusterIdZnode.Restore restore) {
+        if (restore.isWriting()) {
+            throw new CommandFailure("the restore may have written some znodes, with which nodes could delete records;"
+                    + " repeat \"regent backup restore\", or begin again with an empty ZooKeeper");
+        }
+    }
 
     static void requireStopped(ZnodeTree current) {
         List<String> nodes = current.ephemeral().stream()
@@ -27,19 +38,26 @@ final class RestoreChecks {
 
     /**
      * Nothing may be overwritten that is not in the backup. A broker that has met an empty ZooKeeper leaves a new
-     * cluster id, but no topic or user.
+     * cluster id, but no topic, user, quota or ACL.
      */
     static void requireReplaceable(ZnodeTree current, Backup backup) {
+        // A chroot such as /regent looks like a part of the cluster above it.
+        for (String path : current.znodes().keySet()) {
+            if (path.endsWith(ClusterIdZnode.PATH) && !path.equals(ClusterIdZnode.PATH)) {
+                throw new CommandFailure("the restore would delete the cluster that has " + path
+                        + "; check the chroot path in --zookeeper");
+            }
+        }
         if (current.restore().isPresent()) {
             requireCluster("the restore that has begun", current.restore().get().clusterId(), backup);
             return;
         }
         boolean isUnused = current.topics().isEmpty()
-                && current.znodes().keySet().stream().noneMatch(path -> path.startsWith("/config/users/"));
+                && current.znodes().keySet().stream().noneMatch(USERS_DATA.asMatchPredicate());
         if (!isUnused && !current.znodes().equals(backup.tree().znodes())) {
             current.clusterId().ifPresent(id -> requireCluster("the data in ZooKeeper", id, backup));
-            throw new CommandFailure("ZooKeeper holds topics or users, and differs from the backup. Start it with"
-                    + " empty data, or restore its present data from a new \"regent backup create\"");
+            throw new CommandFailure("ZooKeeper holds topics, users, quotas or ACLs, and differs from the backup."
+                    + " Start it with empty data, or restore its present data from a new \"regent backup create\"");
         }
     }
 

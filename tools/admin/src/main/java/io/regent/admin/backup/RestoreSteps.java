@@ -27,7 +27,10 @@ public record RestoreSteps(ZnodeStore store, Backup backup, boolean execute) {
         if (execute && current.restore().isEmpty()) {
             store.begin(
                     new ClusterIdZnode.Restore(
-                            backup.clusterId(), UUID.randomUUID().toString()),
+                            backup.clusterId(),
+                            UUID.randomUUID().toString(),
+                            current.clusterId(),
+                            /* isWriting= */ false),
                     current,
                     backup.tree());
         }
@@ -51,12 +54,16 @@ public record RestoreSteps(ZnodeStore store, Backup backup, boolean execute) {
         return plan;
     }
 
-    /** Ends the holds that have no obstacle, and notifies the running brokers. */
-    public List<Release> finish(OperatedCluster cluster, List<Listing> listings, Set<String> accepted) {
+    /** Decides each topic that is on hold. */
+    public List<Release> releases(List<Listing> listings, Set<String> accepted) {
         Backup now = Backup.of(store.read(), store.settings().chroot(), System.currentTimeMillis());
         RestoreChecks.requireCluster("the data in ZooKeeper", now.clusterId(), backup);
         RestoreChecks.requireMatching(listings, backup);
-        List<Release> releases = Release.of(backup.tree(), listings, now.tree(), accepted);
+        return Release.of(backup.tree(), listings, now.tree(), accepted);
+    }
+
+    /** Ends the holds that have no obstacle, and notifies the running brokers. */
+    public void finish(OperatedCluster cluster, List<Release> releases) {
         if (execute) {
             Lists.partition(
                             releases.stream()
@@ -65,7 +72,6 @@ public record RestoreSteps(ZnodeStore store, Backup backup, boolean execute) {
                             WINDOW)
                     .forEach(window -> lift(cluster, window));
         }
-        return releases;
     }
 
     private static void lift(OperatedCluster cluster, List<Release> releases) {

@@ -46,7 +46,7 @@ final class RestoredZnodes {
         RestoredZnodes restored = new RestoredZnodes(saved);
         int controllerEpoch = saved.decoded(ControllerEpochZnode.PATH, ControllerEpochZnode::decode)
                         .orElse(0)
-                + TopicRestore.EPOCH_GAP;
+                + ClusterIdZnode.Restore.EPOCH_GAP;
         restored.put(ControllerEpochZnode.PATH, ControllerEpochZnode.encode(controllerEpoch));
         restored.put(PersistentZnodes.BROKER_SEQUENCE, new byte[0]);
         restored.skipProducerIds(nowMs);

@@ -36,9 +36,16 @@ record SavedSettings(Map<String, String> overrides, List<String> doubts) {
         Optional<Map<String, String>> known =
                 saved.config(ConfigZnode.topicPath(topic)).filter(config -> isSameTopic(saved, topic, id));
         if (known.isEmpty()) {
+            boolean wasCompacted =
+                    replicas.stream().anyMatch(replica -> replica.log().compacted());
             return Topic.isInternal(topic)
                     ? new SavedSettings(internal(topic, replicas), List.of())
-                    : new SavedSettings(Map.of(), List.of("the backup does not have its settings"));
+                    : new SavedSettings(
+                            Map.of(),
+                            List.of("the backup does not have its settings"
+                                    + (wasCompacted
+                                            ? ", and it needs cleanup.policy=compact, since it was compacted"
+                                            : "")));
         }
         SortedSet<String> doubts = new TreeSet<>();
         Map<Integer, Map<String, String>> byBroker = new HashMap<>();

@@ -12,6 +12,7 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
+import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,9 +37,6 @@ import java.util.stream.Stream;
  * latest one is not listed, so the operator has to explain them.
  */
 record TopicRestore(String name, ZnodeTree saved, RestorePlan.Choices choices, Consumer<Difference> differences) {
-    /** Elections that have left no trace on any disk may be known to clients and in transaction markers. */
-    static final int EPOCH_GAP = 100_000;
-
     /** Empty if the topic is left out or ambiguous. */
     Optional<RestoredTopic> decide(List<Replica> found) {
         SortedMap<String, SortedSet<Integer>> ids = new TreeMap<>();
@@ -206,7 +204,7 @@ record TopicRestore(String name, ZnodeTree saved, RestorePlan.Choices choices, C
         int epoch = logs.replicas.stream()
                 .mapToInt(replica -> replica.log().leaderEpoch())
                 .reduce(saved.state(partition).leaderEpoch(), Math::max);
-        return new RestoredPartition(replicas, isr, Math.addExact(epoch, EPOCH_GAP));
+        return new RestoredPartition(replicas, isr, Math.addExact(epoch, ClusterIdZnode.Restore.EPOCH_GAP));
     }
 
     private void report(Kind kind, String subject, String detail) {

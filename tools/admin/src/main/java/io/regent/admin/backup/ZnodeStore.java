@@ -139,17 +139,31 @@ public final class ZnodeStore implements AutoCloseable {
         commit(ops);
     }
 
+    /** Undoes {@link #begin}, or without {@code execute} only checks that this is possible. */
+    public ClusterIdZnode.Restore cancel(boolean execute) {
+        Optional<Found> found = clusterIdZnode();
+        ClusterIdZnode.Restore restore = restoreIn(found);
+        RestoreChecks.requireUnwritten(restore);
+        if (execute) {
+            int version = found.orElseThrow().stat().getVersion();
+            commit(List.of(restore.replacedId()
+                    .map(id -> Op.setData(ClusterIdZnode.PATH, ClusterIdZnode.encode(id), version))
+                    .orElseGet(() -> Op.delete(ClusterIdZnode.PATH, version))));
+        }
+        return restore;
+    }
+
     /**
      * Changes the version of {@code /cluster/id} and returns it, so that other runs of this restore can no longer
      * write.
      */
     int claim(ClusterIdZnode.Restore restore) {
         Optional<Found> found = clusterIdZnode();
-        if (!restoreIn(found).equals(restore)) {
+        if (!restoreIn(found).id().equals(restore.id())) {
             throw new CommandFailure("another restore has begun meanwhile");
         }
         int version = found.orElseThrow().stat().getVersion();
-        commit(List.of(Op.setData(ClusterIdZnode.PATH, ClusterIdZnode.encodeRestore(restore), version)));
+        commit(List.of(Op.setData(ClusterIdZnode.PATH, ClusterIdZnode.encodeRestore(restore.writing()), version)));
         return version + 1;
     }
 

@@ -165,6 +165,12 @@ class RestorePlanTest {
     }
 
     @Test
+    void aCompactedTopicThatIsNewerThanTheBackupIsReportedAsSuch() {
+        logs.get(1).add(new Listing.Log("u", 0, NEW_ID, 1, 1, 0, 0, true));
+        assertThat(plan().differences()).anyMatch(each -> each.detail().contains("needs cleanup.policy=compact"));
+    }
+
+    @Test
     void anInternalTopicThatIsNewerThanTheBackupIsCompacted() {
         logs("__consumer_offsets", 0, NEW_ID, 1);
         assertThat(plan().topics().getFirst().config()).containsEntry("cleanup.policy", "compact");

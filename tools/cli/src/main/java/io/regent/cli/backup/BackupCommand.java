@@ -14,7 +14,8 @@ import picocli.CommandLine.Spec;
             BeginCommand.class,
             LogsCommand.class,
             RestoreCommand.class,
-            FinishCommand.class
+            FinishCommand.class,
+            CancelCommand.class
         })
 public final class BackupCommand implements Runnable {
     @Spec

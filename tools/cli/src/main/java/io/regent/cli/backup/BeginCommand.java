@@ -44,8 +44,8 @@ final class BeginCommand implements Runnable {
                         "No node " + (execute.isGiven() ? "can" : "could")
                                 + " start until \"regent backup restore\" is complete.",
                         execute.isGiven()
-                                ? "Now run \"regent backup logs\" on the host of each broker."
-                                : ExecuteOption.HINT),
+                                ? "Now run \"regent backup logs\" on the host of each broker, or undo this with \"regent backup cancel\"."
+                                : client.previewHint()),
                 Document.of("clusterId", backup.clusterId())
                         .with("takenAt", takenAt)
                         .with("status", execute.isGiven() ? "begun" : ExecuteOption.PLANNED));

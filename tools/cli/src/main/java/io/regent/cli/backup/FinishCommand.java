@@ -4,17 +4,23 @@ import com.google.common.base.Joiner;
 import io.regent.admin.backup.Backup;
 import io.regent.admin.backup.Listing;
 import io.regent.admin.backup.Release;
+import io.regent.admin.backup.ReleaseLosses;
 import io.regent.admin.backup.RestoreSteps;
 import io.regent.admin.backup.ZnodeStore;
+import io.regent.admin.common.CommaList;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
+import io.regent.admin.topics.RetentionLoss;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.ExecuteOption;
+import io.regent.cli.client.RequestTimeout;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -35,7 +41,8 @@ final class FinishCommand implements Callable<Integer> {
 
     @Option(
             names = "--accept",
-            split = ",",
+            split = CommaList.SEPARATOR,
+            splitSynopsisLabel = ",",
             paramLabel = "TOPIC",
             description =
                     "Also release these topics, although the backup lacks their settings or does not fit their logs.")
@@ -47,29 +54,42 @@ final class FinishCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client;
 
+    @Mixin
+    private RequestTimeout timeout;
+
     @Override
     public Integer call() {
         Backup backup = files.backup();
         List<Listing> listings = files.listings();
         Output output = client.output();
         List<Release> releases;
+        Map<String, RetentionLoss> losses;
         try (OperatedCluster cluster = client.openZooKeeper();
                 ZnodeStore store = Stores.of(cluster, output)) {
-            releases = new RestoreSteps(store, backup, execute.isGiven()).finish(cluster, listings, accepted);
+            RestoreSteps steps = new RestoreSteps(store, backup, execute.isGiven());
+            releases = steps.releases(listings, accepted);
+            losses = ReleaseLosses.count(() -> client.connect(timeout.get()), releases);
+            losses.forEach((topic, loss) -> output.note("When the hold on " + topic + " ends, " + loss.text()));
+            steps.finish(cluster, releases);
         }
         Map<Boolean, List<Release>> isFree = releases.stream()
                 .collect(Collectors.partitioningBy(each -> each.obstacles().isEmpty()));
         output.result(
                 releases.isEmpty() ? List.of("No topic is on hold.") : lines(isFree.get(true), isFree.get(false)),
-                Document.of("topics", releases.stream().map(this::json).toList()));
+                Document.of(
+                        "topics",
+                        releases.stream()
+                                .map(each -> json(each, Optional.ofNullable(losses.get(each.topic()))))
+                                .toList()));
         return Output.exitCode(isFree.get(false).isEmpty());
     }
 
-    private Document json(Release release) {
+    private Document json(Release release, Optional<RetentionLoss> loss) {
         String status = execute.isGiven() ? "released" : ExecuteOption.PLANNED;
         return Document.of("topic", release.topic())
                 .with("status", release.obstacles().isEmpty() ? status : "held")
                 .with("overrides", release.result())
+                .with("recordsAtRisk", loss.map(RetentionLoss::records).orElse(OptionalLong.of(0)))
                 .with("obstacles", release.obstacles());
     }
 
@@ -89,7 +109,7 @@ final class FinishCommand implements Callable<Integer> {
             held.forEach(each -> lines.add("  " + each.topic() + ": " + String.join("; ", each.obstacles())));
         }
         if (!execute.isGiven()) {
-            lines.add(ExecuteOption.HINT);
+            lines.add(client.previewHint());
         }
         return lines;
     }

@@ -6,6 +6,7 @@ import io.regent.admin.backup.Listing;
 import io.regent.admin.backup.RestorePlan;
 import io.regent.admin.backup.RestoreSteps;
 import io.regent.admin.backup.ZnodeStore;
+import io.regent.admin.common.CommaList;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
@@ -37,14 +38,16 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--without-broker",
-            split = ",",
+            split = CommaList.SEPARATOR,
+            splitSynopsisLabel = ",",
             paramLabel = "ID",
             description = "Brokers that were removed or have lost disks. Their unlisted logs are given up.")
     private Set<Integer> withoutBrokers = new HashSet<>();
 
     @Option(
             names = "--accept-missing",
-            split = ",",
+            split = CommaList.SEPARATOR,
+            splitSynopsisLabel = ",",
             paramLabel = "TOPIC",
             description = "Topics that may lack logs, because they were deleted or have fewer replicas now.")
     private Set<String> acceptMissing = new HashSet<>();
@@ -111,7 +114,7 @@ final class RestoreCommand implements Callable<Integer> {
         } else {
             lines.add("Would restore " + scope
                     + ". Check that no broker is missing, such as one added since the backup.");
-            lines.add(ExecuteOption.HINT);
+            lines.add(client.previewHint());
         }
         return lines;
     }

@@ -22,6 +22,9 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.zip.GZIPOutputStream;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
@@ -30,6 +33,7 @@ import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,7 +105,7 @@ class BackupTest {
                 .isEqualTo(3);
         fails(run(RESTORE), "no restore is under way");
         assertThat(run("finish ~/backup ~/logs --execute").exitsWith(1).out())
-                .contains("orders: the backup does not have its settings");
+                .contains("orders: the backup does not have its settings", "how many is unknown");
     }
 
     @Test
@@ -122,12 +126,68 @@ class BackupTest {
         assertThat(zooKeeper.getChildren().forPath(target + "/brokers/topics")).containsExactly("orders");
         assertThatThrownBy(this::clusterId).hasMessageContaining("is being restored");
         fails(run("create --output ~/partial"), "is being restored");
+        fails(run("cancel --execute"), "may have written some znodes");
 
         run(BEGIN).exitsWith(0);
         run(RESTORE).exitsWith(0);
         assertThat(zooKeeper.getChildren().forPath(target + "/brokers/topics/orders/partitions"))
                 .hasSize(300);
         assertThat(clusterId()).isEqualTo(CLUSTER);
+    }
+
+    @Test
+    void cancellingReturnsTheFormerIdOrNoneAndOutdatesTheListings() throws Exception {
+        beginAndList();
+        run("cancel").exitsWith(0);
+        run("cancel --execute").exitsWith(0);
+        assertThat(zooKeeper.checkExists().forPath(target + ClusterIdZnode.PATH))
+                .isNull();
+
+        znode(target + ClusterIdZnode.PATH, ClusterIdZnode.encode("other"));
+        run(BEGIN).exitsWith(0);
+        fails(run(RESTORE), "listed for another restore");
+        run("cancel --execute").exitsWith(0);
+        fails(run("cancel --execute"), "no restore is under way");
+        assertThat(clusterId()).isEqualTo("other");
+    }
+
+    @Test
+    void aclsQuotasAndAClusterInAChrootBelowAreNotOverwritten() throws Exception {
+        for (String path : List.of("/kafka-acl/Topic/t", "/kafka-acl-extended/prefixed/Topic/t", "/config/clients/c")) {
+            znode(target + path, null);
+            fails(run(BEGIN), "differs from the backup");
+            zooKeeper.delete().forPath(target + path);
+        }
+        run("begin ~/backup").exitsWith(0);
+        znode(target + "/regent/cluster/id", ClusterIdZnode.encode("other"));
+        fails(run(BEGIN), "check the chroot");
+    }
+
+    @Test
+    @Tag("thorough")
+    void finishingCountsTheRecordsThatTheDefaultRetentionWillDelete(@TempDir Path data) throws Exception {
+        try (CommandCluster cluster = new CommandCluster(data, 1);
+                var producer =
+                        new KafkaProducer<>(cluster.clientSettings(), new StringSerializer(), new StringSerializer())) {
+            String where = " --zookeeper " + cluster.connect();
+            typed("create --output ~/early" + where).exitsWith(0);
+            cluster.createTopic(
+                    "held", Map.of("retention.ms", "999999999999999", "min.insync.replicas", "1"), List.of(List.of(1)));
+            for (long time : List.of(1L, 2L, System.currentTimeMillis())) {
+                producer.send(new ProducerRecord<>("held", 0, time, "key", "value"))
+                        .get();
+            }
+            assertThat(typed("finish ~/early --json" + where)
+                            .exitsWith(1)
+                            .json()
+                            .findValuesAsText("recordsAtRisk"))
+                    .containsExactly("2");
+            assertThat(typed("finish ~/early --accept held --execute" + where)
+                            .exitsWith(0)
+                            .out())
+                    .containsSubsequence("up to 2 of 3 records", "now delete");
+            assertThat(typed("finish ~/early" + where).exitsWith(0).out()).contains("No topic is on hold");
+        }
     }
 
     @Test

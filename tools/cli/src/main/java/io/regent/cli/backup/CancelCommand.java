@@ -1,0 +1,34 @@
+package io.regent.cli.backup;
+
+import io.regent.admin.backup.ZnodeStore;
+import io.regent.admin.output.Document;
+import io.regent.admin.output.Output;
+import io.regent.cli.client.ClientOptions;
+import io.regent.cli.client.ExecuteOption;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent backup cancel}. */
+@Command(name = "cancel", description = "Undo step 1 of a restore, unless step 3 has begun to write.")
+final class CancelCommand implements Runnable {
+    @Mixin
+    private ExecuteOption execute;
+
+    @Mixin
+    private ClientOptions client;
+
+    @Override
+    public void run() {
+        Output output = client.output();
+        try (ZnodeStore store = Stores.ofStoppedCluster(client, output)) {
+            String clusterId = store.cancel(execute.isGiven()).clusterId();
+            output.result(
+                    execute.isGiven()
+                            ? List.of("Cancelled the restore of cluster " + clusterId + ".")
+                            : List.of("Would cancel the restore of cluster " + clusterId + ".", client.previewHint()),
+                    Document.of("clusterId", clusterId)
+                            .with("status", execute.isGiven() ? "cancelled" : ExecuteOption.PLANNED));
+        }
+    }
+}

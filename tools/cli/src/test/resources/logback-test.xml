@@ -4,7 +4,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{1} - %msg%n</pattern>
     </encoder>
   </appender>
-  <root level="WARN">
+  <root level="${regent.test.log.level:-WARN}">
     <appender-ref ref="STDOUT"/>
   </root>
 </configuration>

@@ -147,7 +147,7 @@ class SecuredZooKeeperNodeTest {
         servers.add(new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
-                        "-Dlogback.configurationFile=../../conf/logback.xml",
+                        "-Dregent.test.log.level=DEBUG",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Main.class.getName(),

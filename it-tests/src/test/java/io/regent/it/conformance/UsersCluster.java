@@ -120,6 +120,10 @@ final class UsersCluster implements AutoCloseable {
                 .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
     }
 
+    String addressForUsers(int broker) {
+        return "127.0.0.1:" + ports.get(broker);
+    }
+
     LoggedDecisions logDecisions() throws Exception {
         return new LoggedDecisions(nodes, ports.keySet());
     }

@@ -52,8 +52,8 @@ public final class ClusterClient implements AutoCloseable {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
     private final Destination destination;
-    private final Contact contact;
     private final Duration timeout;
+    private Contact contact;
     private Admin admin;
 
     private ClusterClient(Destination destination, Contact contact, Duration timeout) {
@@ -71,7 +71,7 @@ public final class ClusterClient implements AutoCloseable {
         return destination;
     }
 
-    /** The address of the broker that has responded first. */
+    /** The address of the broker that is asked for metadata. */
     public String address() {
         return contact.address();
     }
@@ -91,6 +91,26 @@ public final class ClusterClient implements AutoCloseable {
 
     public Contact contact() {
         return contact;
+    }
+
+    /** Reads the metadata of all topics that the user may describe. */
+    public MetadataResponse metadata() {
+        return metadata(null);
+    }
+
+    /**
+     * Reads the metadata of these topics. If the broker has died, or has closed an idle connection, any broker of the
+     * cluster takes its place.
+     *
+     * @throws CommandFailure if none responds
+     */
+    public MetadataResponse metadata(List<String> topics) {
+        try {
+            return contact.probe().metadata(topics);
+        } catch (IOException lost) {
+            contact = contact.replace(destination, timeout);
+            return contact.metadata(topics);
+        }
     }
 
     /**
@@ -175,7 +195,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /** All topics by name, the internal ones last. */
     public List<TopicMetadata> topics() {
-        return snapshot(contact.metadata()).topics().stream()
+        return snapshot(metadata()).topics().stream()
                 .sorted(TopicMetadata.LISTED)
                 .toList();
     }
@@ -200,7 +220,7 @@ public final class ClusterClient implements AutoCloseable {
         if (!Topic.isValid(name)) {
             return Optional.empty();
         }
-        MetadataResponse response = contact.metadata(List.of(name));
+        MetadataResponse response = metadata(List.of(name));
         Errors error = response.errors().getOrDefault(name, Errors.NONE);
         return switch (error) {
             case NONE -> snapshot(response).topic(name);
@@ -284,7 +304,7 @@ public final class ClusterClient implements AutoCloseable {
         while (true) {
             Duration left = timeout.minus(waited.elapsed());
             Map<Integer, CompletableFuture<T>> calls = new TreeMap<>();
-            for (Node broker : contact.metadata(List.of()).brokers()) {
+            for (Node broker : metadata(List.of()).brokers()) {
                 calls.put(broker.id(), ask(broker, call, left));
             }
             try {

@@ -14,6 +14,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -34,7 +35,8 @@ import org.apache.kafka.common.utils.Utils;
  *
  * @param brokers the live brokers, as that broker advertises them
  */
-public record Contact(String address, BrokerProbe probe, List<Node> brokers) implements AutoCloseable {
+public record Contact(String address, BrokerProbe probe, List<Node> brokers, Optional<String> clusterId)
+        implements AutoCloseable {
     /** This version is supported by every Kafka since 2.0. */
     private static final short DESCRIBE_CONFIGS_VERSION = 2;
 
@@ -109,11 +111,28 @@ public record Contact(String address, BrokerProbe probe, List<Node> brokers) imp
             if (brokers.isEmpty()) {
                 throw new IOException("the broker has not received metadata from a controller yet");
             }
-            return new Contact(address, probe, brokers);
+            return new Contact(address, probe, brokers, Optional.ofNullable(metadata.clusterId()));
         } catch (IOException | RuntimeException e) {
             probe.close();
             throw e;
         }
+    }
+
+    /**
+     * Closes this connection, and opens one to any broker of the same cluster.
+     *
+     * @throws CommandFailure if none responds
+     */
+    Contact replace(Destination destination, Duration timeout) {
+        close();
+        List<String> known = Stream.concat(
+                        destination.addresses().stream(), brokers.stream().map(Contact::addressOf))
+                .distinct()
+                .toList();
+        return first(
+                new Destination(
+                        known, destination.settings(), destination.expectedBrokers(), destination.options(), clusterId),
+                timeout);
     }
 
     public static String addressOf(Node broker) {

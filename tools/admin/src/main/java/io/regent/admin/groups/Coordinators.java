@@ -46,9 +46,8 @@ final class Coordinators {
     }
 
     private static void await(ClusterClient cluster, String group) {
-        TopicMetadata offsets = Iterables.getOnlyElement(cluster.contact()
-                .metadata(List.of(Topic.GROUP_METADATA_TOPIC_NAME))
-                .topicMetadata());
+        TopicMetadata offsets = Iterables.getOnlyElement(
+                cluster.metadata(List.of(Topic.GROUP_METADATA_TOPIC_NAME)).topicMetadata());
         if (offsets.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
             // The cluster has never had a group, and the search for a coordinator would create the topic.
             return;

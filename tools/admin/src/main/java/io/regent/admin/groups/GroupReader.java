@@ -48,15 +48,14 @@ public final class GroupReader {
      *     describe it
      */
     public static List<GroupReport> read(ClusterClient cluster, List<String> names, Consumer<String> warnings) {
-        MetadataSnapshot now = ClusterClient.snapshot(cluster.contact().metadata());
+        MetadataSnapshot now = ClusterClient.snapshot(cluster.metadata());
+        Map<String, Located> groups = describe(cluster, Set.copyOf(names), now::contains, warnings);
+        // A coordinator that has just died is still a leader in the first metadata.
         if (names.isEmpty()
-                && now.topic(Topic.GROUP_METADATA_TOPIC_NAME).stream()
-                        .flatMap(TopicMetadata::partitions)
-                        .anyMatch(partition -> !partition.hasLeader())) {
+                && (lacksCoordinators(now) || lacksCoordinators(ClusterClient.snapshot(cluster.metadata())))) {
             warnings.accept("some groups may be missing, since partitions of " + Topic.GROUP_METADATA_TOPIC_NAME
                     + " have no leader");
         }
-        Map<String, Located> groups = describe(cluster, Set.copyOf(names), now::contains, warnings);
         List<Located> selected = Lists.transform(select(cluster, names, groups.keySet()), groups::get);
         // Read after the commits, which a consumer could otherwise have moved beyond the ends.
         var logs = OffsetReader.logs(
@@ -93,6 +92,19 @@ public final class GroupReader {
     public static List<GroupReport> readExisting(ClusterClient cluster, List<String> names, Consumer<String> warnings) {
         List<String> existing = existing(cluster, names);
         return existing.isEmpty() ? List.of() : read(cluster, existing, warnings);
+    }
+
+    /** Whether the user may see the topic of offsets. Otherwise {@link #read} cannot warn of a missing coordinator. */
+    public static boolean seesCoordinators(ClusterClient cluster) {
+        return cluster.metadata(List.of(Topic.GROUP_METADATA_TOPIC_NAME))
+                .topicsByError(Errors.TOPIC_AUTHORIZATION_FAILED)
+                .isEmpty();
+    }
+
+    private static boolean lacksCoordinators(MetadataSnapshot metadata) {
+        return metadata.topic(Topic.GROUP_METADATA_TOPIC_NAME).stream()
+                .flatMap(TopicMetadata::partitions)
+                .anyMatch(partition -> !partition.hasLeader());
     }
 
     private static Set<String> names(ClusterClient cluster) {

@@ -47,8 +47,7 @@ public final class Discovery {
      * @throws CommandFailure if the broker does not name its ZooKeeper, or that cannot be used from this host
      */
     public static OperatedCluster zooKeeperOf(ClusterClient client) {
-        Optional<String> id =
-                Optional.ofNullable(client.contact().metadata(List.of()).clusterId());
+        Optional<String> id = Optional.ofNullable(client.metadata(List.of()).clusterId());
         ClientSettings settings = client.destination()
                 .settings()
                 .withBootstrap(Lists.transform(client.contact().brokers(), Contact::addressOf));

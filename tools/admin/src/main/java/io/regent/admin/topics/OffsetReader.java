@@ -91,7 +91,7 @@ public final class OffsetReader {
     private void attempt(List<TopicPartition> partitions, Duration wait) {
         List<String> topics =
                 partitions.stream().map(TopicPartition::topic).distinct().toList();
-        var metadata = cluster.contact().metadata(topics);
+        var metadata = cluster.metadata(topics);
         var led = LeaderOffsets.byLeader(ClusterClient.snapshot(metadata), partitions.stream());
         var calls = Maps.toMap(
                 led.keySet(),

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -36,8 +37,8 @@ final class HiddenIds {
     static Optional<String> reason(ClusterClient cluster) {
         Set<String> examples = new TreeSet<>(Set.of(ANY_OTHER));
         try {
-            for (AclBinding acl :
-                    cluster.await(cluster.admin().describeAcls(ACLS).values(), "read the ACLs")) {
+            for (AclBinding acl : cluster.awaitNeeding(
+                    AclOperation.DESCRIBE, cluster.admin().describeAcls(ACLS).values(), "read the ACLs")) {
                 examples.add(
                         acl.pattern().name() + (acl.pattern().patternType() == PatternType.PREFIXED ? ANY_OTHER : ""));
             }

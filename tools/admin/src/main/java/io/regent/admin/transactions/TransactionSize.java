@@ -45,10 +45,8 @@ public record TransactionSize(long records, boolean isExact) {
                                 .partitionResult(partition),
                         action)
                 .offset();
-        Node leader = cluster.contact()
-                .metadata(List.of(partition.topic()))
-                .buildCluster()
-                .leaderFor(partition);
+        Node leader =
+                cluster.metadata(List.of(partition.topic())).buildCluster().leaderFor(partition);
         if (leader == null || leader.isEmpty()) {
             throw cluster.failure(action, Errors.LEADER_NOT_AVAILABLE.exception());
         }

@@ -140,7 +140,7 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
             return "";
         }
         return " (the controller, node "
-                + cluster.contact().metadata(List.of()).data().controllerId()
+                + cluster.metadata(List.of()).data().controllerId()
                 + ", runs Apache Kafka or an older version of Regent)";
     }
 }

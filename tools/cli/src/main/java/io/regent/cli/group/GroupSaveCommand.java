@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.apache.kafka.common.internals.Topic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -75,6 +76,11 @@ final class GroupSaveCommand implements Runnable {
                     .toList();
             if (groups.isEmpty()) {
                 throw new CommandFailure("found no committed offsets that this user may describe; nothing was saved");
+            }
+            if (names.isEmpty() && !GroupReader.seesCoordinators(cluster)) {
+                options.warn("groups may be missing: those that this user may not describe, and, without DESCRIBE on "
+                        + Topic.GROUP_METADATA_TOPIC_NAME
+                        + ", those whose coordinator is down; name the groups to be sure");
             }
             return groups;
         }

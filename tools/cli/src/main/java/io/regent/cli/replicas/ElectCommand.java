@@ -189,8 +189,8 @@ public final class ElectCommand implements Callable<Integer> {
                         .allMatch(isElected))) {
             options.warn("not every broker reports the new leaders after " + Units.duration(timeout.get()));
         }
-        var states = Selection.all(
-                ClusterClient.snapshot(cluster.contact().metadata(names)).topics());
+        var states =
+                Selection.all(ClusterClient.snapshot(cluster.metadata(names)).topics());
         return Maps.transformValues(Maps.filterValues(states, PartitionMetadata::hasLeader), PartitionMetadata::leader);
     }
 }

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +51,7 @@ public final class TcpProxy implements AutoCloseable {
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
     private ServerSocket listening;
+    private volatile CompletableFuture<Void> served;
     private volatile boolean closesNewConnections;
     private volatile Stall stall = new Stall(0, new CountDownLatch(0));
     private volatile Speed speed = Speed.FULL;
@@ -100,7 +102,10 @@ public final class TcpProxy implements AutoCloseable {
         disconnect();
     }
 
+    /** Listens again after {@link #reject}. */
     public void accept() throws IOException {
+        // A closed socket keeps its port until the thread that waits on it has woken up.
+        served.join();
         listen(address);
     }
 
@@ -149,7 +154,7 @@ public final class TcpProxy implements AutoCloseable {
         opened.setReuseAddress(true);
         opened.bind(at);
         listening = opened;
-        start(() -> serve(opened));
+        served = CompletableFuture.runAsync(() -> serve(opened), TcpProxy::start);
         return opened.getLocalPort();
     }
 

@@ -35,9 +35,13 @@ class RestoreIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     private static final int RECORDS = 10;
 
-    /** The timeout of the recovery is short, to show that the restore does not depend on that wait. */
+    /**
+     * The timeout of the recovery is short, to show that the restore does not depend on that wait. The timeout of
+     * silence is long, because the paused broker has to stay in the ISR.
+     */
     private static final Map<String, String> SETTINGS = Map.of(
             "zookeeper.session.timeout.ms", "10000",
+            "regent.failure.silence.timeout.ms", "10000",
             "auto.leader.rebalance.enable", "false",
             "regent.leader.recovery.timeout.ms", "1000");
 

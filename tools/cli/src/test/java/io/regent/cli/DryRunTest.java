@@ -32,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -171,6 +173,7 @@ class DryRunTest {
 
     @Test
     @Tag("thorough")
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void aDryRunChangesNoZnodeRecordOffsetFileOrProcessAndIsRefusedWithExecute(@TempDir Path data) throws Exception {
         startCluster(data);
         storeIdleClusters();

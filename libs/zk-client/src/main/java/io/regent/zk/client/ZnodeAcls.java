@@ -7,6 +7,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.data.ACL;
+import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.proto.CreateRequest;
 
 /** The ACL of each znode that Regent creates, by Apache Kafka's rules. No other class chooses an ACL. Pure. */
@@ -35,6 +36,23 @@ public final class ZnodeAcls {
     /** Returns a create operation for {@link ZkHandle#multi}. That method sets the znode's final ACL. */
     public static Op create(String path, byte[] data, CreateMode mode) {
         return Op.create(path, data, of(path, false), mode);
+    }
+
+    /** Returns one entry of an ACL that a backup has saved. */
+    public static ACL savedEntry(String scheme, String id, int permissions) {
+        return new ACL(permissions, new Id(scheme, id));
+    }
+
+    /**
+     * A restored znode keeps its ACL. An open one counts as new, as the cluster may have been secured since the backup.
+     */
+    public static List<ACL> restored(String path, List<ACL> saved, ZkSecurity security) {
+        return saved.equals(Ids.OPEN_ACL_UNSAFE) ? security.acls(path) : saved;
+    }
+
+    /** Returns the operation that creates a persistent znode with its {@link #restored} ACL. */
+    public static Op restore(String path, byte[] data, List<ACL> saved, ZkSecurity security) {
+        return Op.create(path, data, restored(path, saved, security), CreateMode.PERSISTENT);
     }
 
     /** Returns the operations with each create given the ACL that its path has under {@code zookeeper.set.acl=true}. */

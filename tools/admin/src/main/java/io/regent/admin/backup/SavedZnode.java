@@ -2,10 +2,10 @@ package io.regent.admin.backup;
 
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
+import io.regent.zk.client.ZnodeAcls;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.zookeeper.data.ACL;
-import org.apache.zookeeper.data.Id;
 
 /**
  * The data and ACL of a persistent znode. Immutable.
@@ -44,7 +44,7 @@ public record SavedZnode(String data, List<Right> acl) {
 
     List<ACL> zooKeeperAcl() {
         return acl.stream()
-                .map(right -> new ACL(right.permissions(), new Id(right.scheme(), right.id())))
+                .map(right -> ZnodeAcls.savedEntry(right.scheme(), right.id(), right.permissions()))
                 .toList();
     }
 

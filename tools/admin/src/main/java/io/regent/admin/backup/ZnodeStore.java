@@ -14,6 +14,7 @@ import io.regent.metadata.znode.PersistentZnodes;
 import io.regent.zk.client.Chroot;
 import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
+import io.regent.zk.client.ZnodeAcls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
@@ -204,7 +204,7 @@ public final class ZnodeStore implements AutoCloseable {
                 view.client()
                         .setACL(
                                 path,
-                                znode.zooKeeperAcl(),
+                                ZnodeAcls.restored(path, znode.zooKeeperAcl(), settings.security()),
                                 ANY_VERSION,
                                 (code, at, context, stat) -> complete(reply, code, path, stat),
                                 null);
@@ -220,10 +220,10 @@ public final class ZnodeStore implements AutoCloseable {
                         .sum();
     }
 
-    private static Op put(String path, SavedZnode znode, ZnodeTree current) {
+    private Op put(String path, SavedZnode znode, ZnodeTree current) {
         return current.znodes().containsKey(path)
                 ? Op.setData(path, znode.bytes(), ANY_VERSION)
-                : Op.create(path, znode.bytes(), znode.zooKeeperAcl(), CreateMode.PERSISTENT);
+                : ZnodeAcls.restore(path, znode.bytes(), znode.zooKeeperAcl(), settings.security());
     }
 
     /** Groups writes into transactions that fit into a request, and that fail unless the claim still holds. */

@@ -109,6 +109,20 @@ class BackupTest {
     }
 
     @Test
+    void aSecretThatWasOpenInTheBackupIsProtectedInASecuredCluster() throws Exception {
+        String alice = "/config/users/alice";
+        List<ACL> secret = acl(source + alice);
+        zooKeeper.setACL().withACL(Ids.OPEN_ACL_UNSAFE).forPath(source + alice);
+        runIn(source, "create --output ~/open").exitsWith(0);
+        file("login", ZkSecurity.JAAS_CONFIG + "=" + LOGIN + "\n" + ZkSecurity.SET_ACL + "=true");
+        beginAndList();
+
+        run("restore ~/open ~/logs --execute").exitsWith(0);
+
+        assertThat(acl(target + alice)).isEqualTo(secret);
+    }
+
+    @Test
     void anInterruptedRestoreKeepsNodesOutAndCanBeRepeated() throws Exception {
         // The writes need several transactions, of which the last one is denied.
         for (int partition = 1; partition < 300; partition++) {

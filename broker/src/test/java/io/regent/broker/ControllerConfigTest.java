@@ -32,6 +32,7 @@ class ControllerConfigTest {
 
     private static final Map<String, String> CONFIG = Map.of(
             "unclean.leader.election.enable", "true",
+            "regent.leader.recovery.timeout.ms", "1000",
             "delete.topic.enable", "false",
             "leader.imbalance.check.interval.seconds", "1",
             "leader.imbalance.per.broker.percentage", "5");

@@ -42,9 +42,13 @@ public final class DryRunOption {
 
     /** Prints a command's result, and marks that of a dry run in both forms. */
     public void print(Output output, List<String> lines, Map<String, ?> document) {
-        Document marked = Document.of("dryRun", isGiven);
+        if (!isGiven) {
+            output.result(lines, document);
+            return;
+        }
+        Document marked = Document.of("dryRun", true);
         document.forEach(marked::with);
-        output.result(isGiven ? Stream.concat(lines.stream(), Stream.of(HINT)).toList() : lines, marked);
+        output.result(Stream.concat(lines.stream(), Stream.of(HINT)).toList(), marked);
     }
 
     /**

@@ -47,9 +47,16 @@ public final class LogbackLoggers implements BrokerLoggers {
         }
     }
 
-    /** Whether this process logs through Logback. A program that embeds the broker may have no Logback at all. */
+    /**
+     * Whether this process logs through Logback. A program that embeds the broker may have no Logback at all, or a copy
+     * in another class loader, which the broker cannot use.
+     */
     public static boolean isInUse() {
-        return LoggerFactory.getILoggerFactory().getClass().getName().equals("ch.qos.logback.classic.LoggerContext");
+        try {
+            return Class.forName("ch.qos.logback.classic.LoggerContext").isInstance(LoggerFactory.getILoggerFactory());
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
     }
 
     private static LoggerContext context() {

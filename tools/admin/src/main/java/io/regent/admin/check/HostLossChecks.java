@@ -76,7 +76,8 @@ final class HostLossChecks {
                 KEY,
                 "ZooKeeper is an ensemble, but this node has only one address for it, " + server.name()
                         + ". The node cannot move its session when the server behind that address is lost, so the session may"
-                        + " expire, and writes may stop for longer than the session timeout.",
+                        + " expire, and writes may stop for longer than the session timeout."
+                        + server.times().map(times -> " With " + limits(times)).orElse(""),
                 "List each server, or use a name that has the addresses of all.");
     }
 
@@ -99,11 +100,15 @@ final class HostLossChecks {
                         + change(EnsembleTimes.USUAL, detections));
     }
 
-    private static String consequences(EnsembleTimes times, List<Detection> detections) {
+    private static String limits(EnsembleTimes times) {
         String ensemble = "tickTime=%s and syncLimit=%s, the ensemble notices a silent leader after %s."
                 .formatted(times.tickMs(), times.syncLimit(), seconds(times.silenceMs()));
         return ensemble + " Disk syncs of " + seconds(times.slowestSyncMs())
-                + " cause elections, which can hold up a failover. The loss of the host with that leader would stop writes for "
+                + " cause elections, which can hold up a failover.";
+    }
+
+    private static String consequences(EnsembleTimes times, List<Detection> detections) {
+        return limits(times) + " The loss of the host with that leader would stop writes for "
                 + waitForLeader(times, detections)
                 + detections.stream()
                         .map(Detection::ms)

@@ -58,7 +58,9 @@ class HostLossChecksTest {
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.level()).isEqualTo(Finding.Level.WARNING);
-                    assertThat(finding.message()).contains("only one address for it, zk1:2181");
+                    assertThat(finding.message())
+                            .contains("only one address for it, zk1:2181", "With tickTime=200 and syncLimit=25")
+                            .doesNotContain("stop writes for about");
                 });
     }
 

@@ -44,7 +44,7 @@ public final class MetadataSnapshot {
         this.partitionCount = partitionCount;
     }
 
-    /** The cluster as a broker describes it to a client on this listener. Clients are not told partition epochs. */
+    /** The cluster as a broker describes it to a client on this listener. Clients receive no partition epochs. */
     public static MetadataSnapshot of(MetadataResponseData response, String listener) {
         SortedMap<Integer, BrokerMetadata> brokers = new TreeMap<>();
         for (var each : response.brokers()) {

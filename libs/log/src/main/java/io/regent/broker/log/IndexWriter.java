@@ -14,6 +14,8 @@ import java.nio.file.StandardOpenOption;
  * cost more than checking its records. Used by one thread. It flushes nothing to the disk.
  */
 final class IndexWriter implements Closeable {
+    private static final int PAGE_BYTES = 4096;
+
     private final FileChannel channel;
     private final DataOutputStream entries;
 
@@ -38,8 +40,11 @@ final class IndexWriter implements Closeable {
     @Override
     public void close() throws IOException {
         try (channel) {
+            int size = entries.size();
+            // To overwrite a part of a page, the kernel would first read that page from the disk.
+            entries.write(new byte[Math.floorMod(-size, PAGE_BYTES)]);
             entries.flush();
-            channel.truncate(channel.position());
+            channel.truncate(size);
         }
     }
 }

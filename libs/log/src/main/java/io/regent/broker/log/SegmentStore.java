@@ -3,6 +3,7 @@ package io.regent.broker.log;
 import io.regent.common.Blocking;
 import java.io.File;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.util.Collection;
@@ -135,6 +136,12 @@ public final class SegmentStore {
      */
     private void makeRoom(AbstractIndex index) throws IOException {
         index.resize(Math.max(Math.min(config.maxIndexSize, index.maxIndexSize()), index.sizeInBytes()));
+        // A write through the mapping to a page that is not cached makes Linux fill its whole read-ahead window with
+        // zeros, often 512 KB or more for each index. A plain read caches only a few pages.
+        try (RandomAccessFile file = new RandomAccessFile(index.file(), "r")) {
+            file.seek(index.sizeInBytes());
+            file.read();
+        }
     }
 
     File dir() {

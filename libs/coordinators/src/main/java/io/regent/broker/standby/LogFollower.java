@@ -5,6 +5,7 @@ import io.regent.broker.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
@@ -12,7 +13,8 @@ import org.apache.kafka.storage.internals.log.FetchIsolation;
 
 /** Reads one log into its {@link LastValues}, and notices when those may no longer match it. Not thread-safe. */
 final class LogFollower {
-    private static final int READ_BYTES = 256 * 1024;
+    /** The more a read holds, the more of it is overwritten within it. This much fits one region of a small heap. */
+    private static final int READ_BYTES = 1_000_000;
 
     /** So few tombstones are not worth reading the log again. */
     private static final long TOLERATED_TOMBSTONES = 10_000;
@@ -79,8 +81,10 @@ final class LogFollower {
         lastRead = Optional.of(slice);
         long from = nextOffset;
         long records = 0;
-        for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
-            records += values.add(batch);
+        MemoryRecords read = MemoryRecords.readableRecords(bytes);
+        Set<Long> overwritten = OverwrittenBatches.in(read);
+        for (RecordBatch batch : read.batches()) {
+            records += overwritten.contains(batch.baseOffset()) ? batch.countOrNull() : values.add(batch);
             nextOffset = batch.nextOffset();
         }
         if (nextOffset <= from) {

@@ -38,6 +38,7 @@
     <module>tools/lab</module>
     <module>dist</module>
     <module>it-tests/peers/kafka-4</module>
+    <module>it-tests/peers/kafka-4-oldest</module>
     <module>it-tests/peers/kafka-3.9</module>
     <module>it-tests/peers/streams-3.9</module>
     <module>it-tests/peers/kafka-3.0</module>

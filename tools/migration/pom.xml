@@ -21,6 +21,10 @@
       <artifactId>admin</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.regent</groupId>
+      <artifactId>local-setup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>

@@ -8,6 +8,7 @@ import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.node.NodeStarter;
+import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -96,10 +97,16 @@ class RehearsalIT {
         assertThat(failure(KAFKA_4, "--controllers=3")).contains("add --dedicated");
         assertThat(failure("--kraft-home=" + PeerProcess.libraries("kafka-3.9")))
                 .contains("must name Apache Kafka 4");
+        assertThat(failure(KAFKA_4, "--set=log.retention.ms=7d")).contains("failed at the step check");
         assertThat(cluster.isDead(1)).isFalse();
 
-        Files.createFile(directory.resolve("kafka_2.13-4.4.0.jar"));
-        assertThat(failure("--kraft-home=" + directory, "--dedicated")).contains("did not start", "kafka.Kafka");
+        // Only Kafka's main class needs the parser of options, so all checks pass without it.
+        for (File jar : PeerProcess.libraries(OneStop.KAFKA).toFile().listFiles()) {
+            if (!jar.getName().startsWith("jopt-simple")) {
+                Files.createSymbolicLink(directory.resolve(jar.getName()), jar.toPath());
+            }
+        }
+        assertThat(failure("--kraft-home=" + directory, "--dedicated")).contains("did not start", "joptsimple");
         assertThat(cluster.isDead(1))
                 .as("the first process of the broker has ended")
                 .isTrue();

@@ -17,7 +17,10 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
-/** How the configuration keys of Kafka 4.4 differ from those of Kafka 2.8 to 3.9 and of Regent. Pure. */
+/**
+ * How the configuration keys of Kafka 4.4 differ from those of Kafka 2.8 to 3.9 and of Regent. Whether the translated
+ * settings are valid is for {@link InstalledKafka} to say. Pure.
+ */
 final class Kafka4Keys {
     private static final List<String> DROPPED_PREFIXES =
             List.of("zookeeper.", "authorizer.zookeeper.", "password.encoder.", "regent.");
@@ -54,30 +57,20 @@ final class Kafka4Keys {
             List.of("node.id"),
             "delegation.token.master.key",
             List.of("delegation.token.secret.key"),
+            "metrics.jmx.blacklist",
+            List.of("metrics.jmx.exclude"),
+            "metrics.jmx.whitelist",
+            List.of("metrics.jmx.include"),
             "log.message.timestamp.difference.max.ms",
             List.of("log.message.timestamp.before.max.ms", "log.message.timestamp.after.max.ms"),
             "message.timestamp.difference.max.ms",
             List.of("message.timestamp.before.max.ms", "message.timestamp.after.max.ms"));
 
-    private static final long MIB = 1024 * 1024;
+    private static final long MIN_SEGMENT_BYTES = 1024 * 1024;
 
-    private static final Map<String, Long> MINIMUMS = Map.of(
-            "segment.bytes",
-            MIB,
-            "log.segment.bytes",
-            MIB,
-            "offsets.topic.segment.bytes",
-            MIB,
-            "transaction.state.log.segment.bytes",
-            MIB,
-            "metadata.log.segment.bytes",
-            8 * MIB,
-            "num.replica.fetchers",
-            1L,
-            "remote.log.manager.copier.thread.pool.size",
-            1L,
-            "remote.log.manager.expiration.thread.pool.size",
-            1L);
+    /** For internal topics, Kafka's parser accepts sizes with which their creation fails later. */
+    private static final Pattern SEGMENT_SIZE =
+            Pattern.compile("((log|offsets\\.topic|transaction\\.state\\.log)\\.)?segment\\.bytes");
 
     private static final Map<String, String> DEFAULTS = Map.of(
             "log.message.timestamp.after.max.ms", "1 hour instead of no limit: later timestamps are rejected",
@@ -166,9 +159,9 @@ final class Kafka4Keys {
             if (definition != null && definition.type != ConfigDef.Type.CLASS) {
                 DynamicKeys.checkValue(key, value, definition);
             }
-            return Optional.ofNullable(MINIMUMS.get(key))
-                    .filter(minimum -> Long.parseLong(value.strip()) < minimum)
-                    .map(minimum -> "less than " + minimum);
+            return SEGMENT_SIZE.matcher(key).matches() && Long.parseLong(value.strip()) < MIN_SEGMENT_BYTES
+                    ? Optional.of("less than " + MIN_SEGMENT_BYTES)
+                    : Optional.empty();
         } catch (ConfigException | NumberFormatException e) {
             return Optional.of("not a valid value");
         }

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.metrics.JmxReporter;
@@ -74,7 +75,7 @@ public final class NewProperties {
     /**
      * Makes the changes that do not depend on the quorum.
      *
-     * @param dynamic see {@link MetadataRecords#listenerSettings}
+     * @param dynamic see {@link DynamicSettings#neededInFile}
      * @param chosen the values of {@code --set}, which nothing replaces
      */
     public NewProperties(
@@ -90,10 +91,36 @@ public final class NewProperties {
         this.values = Kafka4Keys.ofProperties(old.given(), report);
         values.putAll(chosen);
         chosen.keySet().forEach(key -> report.change(key, Kind.SET, "by --set"));
-        dynamic.forEach((key, value) -> set(key, value, "from the broker's dynamic configuration"));
+        dynamic.forEach(this::copyDynamic);
         adaptListeners();
         adaptClasses();
         Kafka4Keys.checkProperties(Maps.toMap(values.keySet(), this::get), report);
+    }
+
+    /**
+     * The file of a broker whose controllers are not chosen yet. It is good only for {@link InstalledKafka}, which does
+     * not connect to them.
+     */
+    public static String preview(
+            BrokerProperties old, Map<String, String> dynamic, Map<String, String> chosen, KRaftNode broker) {
+        String listener = Quorum.listenerBeside(Sets.union(listenerNames(old.resolved()), listenerNames(dynamic)));
+        // A generated id is unknown on another host.
+        int id = Math.max(broker.id(), 0);
+        boolean isController = chosen.getOrDefault(LISTENERS, "").contains(listener + "://");
+        int other = id == 0 ? 1 : 0;
+        Quorum quorum =
+                new Quorum(new TreeMap<>(Map.of(isController ? id : other, "localhost:1")), listener, "preview");
+        return new NewProperties(old, dynamic, chosen, new StepReport())
+                .complete(new KRaftNode(id, broker.logDirs(), broker.metadataDir()), "preview", quorum);
+    }
+
+    private void copyDynamic(String key, String value) {
+        set(key, value, "from the broker's dynamic configuration");
+        if (DynamicSettings.isTooFar(key, get(key), value)) {
+            report.add(
+                    Problem.SETTING_INVALID,
+                    key + " in --set (not within a factor of two of its dynamic value " + value + ")");
+        }
     }
 
     private void adaptListeners() {

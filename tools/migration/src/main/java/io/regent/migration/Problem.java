@@ -53,7 +53,13 @@ public enum Problem {
     SETTING_INVALID(
             Level.ERROR,
             "Kafka 4 would reject or misread these settings",
-            "Change or delete dynamic settings while the cluster runs, and give the others a new value with --set."),
+            "Change or delete dynamic settings while the cluster runs, and give the others a new value with --set."
+                    + " A plug-in needs its version for Kafka 4 among Kafka's jars."),
+    KAFKA_UNSUPPORTED(
+            Level.ERROR,
+            "The cluster cannot move safely to this Kafka",
+            "Install Apache Kafka " + Kafka4Release.OLDEST
+                    + " or a newer 4.x. Older releases can lose records in this move."),
     PASSWORD_UNDECRYPTABLE(
             Level.ERROR,
             "No password.encoder.secret that was given decrypts these settings",
@@ -153,6 +159,18 @@ public enum Problem {
             Level.WARNING,
             "Kafka 4 has no equivalent of this, so it is left behind",
             "Check that nothing depends on it."),
+    ACL_HOST_RANGE(
+            Level.WARNING,
+            "These ACLs match nobody under the built-in authorizer, but a range of hosts from Kafka 4.4 on",
+            "Delete them while the cluster runs, unless they should take effect."),
+    MEANING_CHANGED(
+            Level.WARNING,
+            "These settings have another effect in Kafka 4",
+            "Change them before the move, unless that effect is acceptable."),
+    QUOTA_CONVERTED(
+            Level.WARNING,
+            "An export with this file makes these keys the default quotas of client ids, on all brokers",
+            "Regent and Kafka 3 ignore them. If no client should be throttled, empty them with --override KEY=."),
     PLUGIN(
             Level.WARNING,
             "These keys name classes that Kafka 4 must be able to load and to run without ZooKeeper",

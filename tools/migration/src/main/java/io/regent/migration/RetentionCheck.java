@@ -12,10 +12,8 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 
 /**
@@ -40,18 +38,9 @@ public final class RetentionCheck {
     /** @param chosen the values of {@code --set} */
     public RetentionCheck(BrokerProperties old, Map<String, String> chosen, KRaftNode broker, Snapshot snapshot) {
         this.old = old;
-        this.topics = settings(snapshot, ConfigResource.Type.TOPIC);
+        this.topics = DynamicSettings.byOwner(snapshot, ConfigResource.Type.TOPIC.id());
         this.overriding = new HashMap<>(chosen);
-        Map<String, Map<String, String>> brokers = settings(snapshot, ConfigResource.Type.BROKER);
-        overriding.putAll(brokers.getOrDefault("", Map.of()));
-        overriding.putAll(brokers.getOrDefault(Integer.toString(broker.id()), Map.of()));
-    }
-
-    private static Map<String, Map<String, String>> settings(Snapshot snapshot, ConfigResource.Type type) {
-        return snapshot.all(ConfigRecord.class)
-                .filter(setting -> setting.resourceType() == type.id())
-                .collect(Collectors.groupingBy(
-                        ConfigRecord::resourceName, Collectors.toMap(ConfigRecord::name, ConfigRecord::value)));
+        overriding.putAll(DynamicSettings.of(snapshot, broker.id()).inForce());
     }
 
     public void run(Map<TopicPartition, Path> logs, StepReport report) {

@@ -74,6 +74,12 @@ class NewPropertiesTest {
     }
 
     @Test
+    void theFiltersOfJmxGetTheirNewNames() throws IOException {
+        assertThat(parse(convert("metrics.jmx.blacklist=a\nmetrics.jmx.whitelist=b", 2, Map.of())))
+                .containsAllEntriesOf(Map.of("metrics.jmx.exclude", "a", "metrics.jmx.include", "b"));
+    }
+
+    @Test
     void aControllerHasTheBrokersDefaultsAndTlsAndALoginOfItsOwn() throws IOException {
         assertThat(parse(convert(SECURED, 9, Map.of())))
                 .containsAllEntriesOf(parse("""

@@ -27,7 +27,7 @@ public final class SecretKeys {
     }
 
     /** A broker's message without the secrets and their words, since the parser of JAAS entries quotes single words. */
-    static String redact(String message, Collection<String> secrets) {
+    public static String redact(String message, Collection<String> secrets) {
         String words = secrets.stream()
                 .flatMap(secret -> Stream.concat(
                         Stream.of(secret),

@@ -6,6 +6,9 @@ import io.regent.admin.disk.DirectoryLocks;
 import io.regent.admin.disk.DurableFiles;
 import io.regent.admin.output.Output;
 import io.regent.cli.common.DryRunOption;
+import io.regent.migration.ChangedMeanings;
+import io.regent.migration.DefaultQuotas;
+import io.regent.migration.DynamicSettings;
 import io.regent.migration.Export;
 import io.regent.migration.KRaftNode;
 import io.regent.migration.LogChecks;
@@ -59,6 +62,9 @@ final class ApplyCommand extends StepCommand {
     @Mixin
     private NodeOptions nodeOptions;
 
+    @Mixin
+    private KafkaHomeOption kafka;
+
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
@@ -86,7 +92,11 @@ final class ApplyCommand extends StepCommand {
             if (report.hasErrors()) {
                 return report.refuse(output);
             }
-            byte[] properties = properties(old, node, export.header(), report);
+            String text = properties(old, node, export, report);
+            kafka.check(text, node, export.snapshot(), output, report);
+            ChangedMeanings.check(old, node, export.snapshot(), report);
+            DefaultQuotas.checkExported(old, export.snapshot(), report);
+            byte[] properties = text.getBytes(StandardCharsets.ISO_8859_1);
             directories.checkReady(export, target, properties);
             Map<TopicPartition, Path> logs = LogChecks.run(node, export.snapshot(), output, report);
             new RetentionCheck(old, chosen, node, export.snapshot()).run(logs, report);
@@ -114,12 +124,13 @@ final class ApplyCommand extends StepCommand {
                         + ". When all nodes are, start Kafka 4 with " + target + ", without formatting.");
     }
 
-    private byte[] properties(BrokerProperties old, KRaftNode node, Export.Header export, StepReport report) {
-        Map<String, String> dynamic = export.listenerSettings()
+    private String properties(BrokerProperties old, KRaftNode node, Export export, StepReport report) {
+        Export.Header header = export.header();
+        Map<String, String> listeners = header.listenerSettings()
                 .getOrDefault(Integer.toString(old.brokerId().orElse(node.id())), Map.of());
-        return new NewProperties(old, dynamic, chosen, report)
-                .complete(node, export.clusterId(), export.quorum())
-                .getBytes(StandardCharsets.ISO_8859_1);
+        Map<String, String> dynamic =
+                DynamicSettings.of(export.snapshot(), node.id()).neededInFile(listeners);
+        return new NewProperties(old, dynamic, chosen, report).complete(node, header.clusterId(), header.quorum());
     }
 
     private void checkRole(KRaftNode node, Export export, StepReport report) throws IOException {

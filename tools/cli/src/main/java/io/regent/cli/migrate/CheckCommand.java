@@ -2,6 +2,9 @@ package io.regent.cli.migrate;
 
 import io.regent.admin.disk.BrokerProperties;
 import io.regent.admin.output.Output;
+import io.regent.migration.ChangedMeanings;
+import io.regent.migration.DefaultQuotas;
+import io.regent.migration.DynamicSettings;
 import io.regent.migration.KRaftNode;
 import io.regent.migration.LogChecks;
 import io.regent.migration.MetadataRecords;
@@ -36,6 +39,9 @@ final class CheckCommand extends StepCommand {
     @Mixin
     private SecretsOption secrets;
 
+    @Mixin
+    private KafkaHomeOption kafka;
+
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
@@ -47,10 +53,14 @@ final class CheckCommand extends StepCommand {
         StoredCluster cluster = StoredClusterReader.read(old, output, report);
         KRaftNode broker = NodeOptions.broker(old, Optional.empty());
         cluster.check(report);
-        MetadataRecords records = MetadataRecords.of(cluster, secrets.decryption(old), report);
+        MetadataRecords records =
+                MetadataRecords.of(DefaultQuotas.addTo(cluster, old, report), secrets.decryption(old), report);
         report.count(records.snapshot());
-        var unused = new NewProperties(
-                old, records.listenerSettings().getOrDefault(Integer.toString(broker.id()), Map.of()), chosen, report);
+        Map<String, String> dynamic = DynamicSettings.of(records.snapshot(), broker.id())
+                .neededInFile(records.listenerSettings().getOrDefault(Integer.toString(broker.id()), Map.of()));
+        var unused = new NewProperties(old, dynamic, chosen, report);
+        kafka.check(NewProperties.preview(old, dynamic, chosen, broker), broker, records.snapshot(), output, report);
+        ChangedMeanings.check(old, broker, records.snapshot(), report);
         if (broker.logDirs().stream().anyMatch(Files::exists)) {
             NodeDirectories directories = new NodeDirectories(broker, report);
             directories.checkOwn();

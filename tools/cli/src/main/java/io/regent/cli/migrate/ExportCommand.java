@@ -5,6 +5,7 @@ import io.regent.admin.disk.BrokerProperties;
 import io.regent.admin.disk.DurableFiles;
 import io.regent.admin.output.Output;
 import io.regent.cli.common.DryRunOption;
+import io.regent.migration.DefaultQuotas;
 import io.regent.migration.Export;
 import io.regent.migration.MetadataRecords;
 import io.regent.migration.NewProperties;
@@ -61,7 +62,8 @@ final class ExportCommand extends StepCommand {
         StoredCluster cluster = StoredClusterReader.read(old, output, report);
         cluster.checkStopped(report);
         cluster.check(report);
-        MetadataRecords records = MetadataRecords.of(cluster, secrets.decryption(old), report);
+        MetadataRecords records =
+                MetadataRecords.of(DefaultQuotas.addTo(cluster, old, report), secrets.decryption(old), report);
         Optional<Export.Header> earlier =
                 earlier().filter(header -> header.clusterId().equals(cluster.id()));
         if (earlier.isEmpty() && Files.exists(target) && Files.size(target) > 0) {

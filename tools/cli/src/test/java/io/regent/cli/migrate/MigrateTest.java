@@ -62,6 +62,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.metadata.ClientQuotaRecord;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
@@ -389,6 +390,102 @@ class MigrateTest {
 
         cluster.file("a/" + DirectoryIdentity.MIGRATION_JOURNAL, "{");
         cluster.fails("undo ~/old", "cannot be parsed");
+    }
+
+    @Test
+    void withoutKafkaHomeTheStepsSayWhatWasNotChecked() throws IOException {
+        export();
+        for (String step : List.of("check ~/old", APPLY)) {
+            assertThat(subjects(step, "not-checked")).contains("4.3.0 or newer", "plug-ins", "--kafka-home");
+        }
+    }
+
+    private String subjects(String step, String code) throws IOException {
+        return cluster.run(step + " --json")
+                .exitsWith(0)
+                .json()
+                .get("subjects")
+                .path(code)
+                .toString();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.9.2", "4.0.1", "4.1.2", "4.2.2", "5.0.0", "4"})
+    void anUnsupportedReleaseIsRefusedWithoutRunningIt(String version) throws Exception {
+        export();
+        cluster.fails(APPLY + " --kafka-home ~/kafka", "no Kafka in");
+        cluster.file("kafka/libs/kafka_2.13-" + version + ".jar", "");
+
+        cluster.refuses(APPLY + " --kafka-home ~/kafka", "kafka-unsupported");
+        assertThat(cluster.run("check ~/old --json --kafka-home ~/kafka/libs")
+                        .exitsWith(1)
+                        .out())
+                .contains("kafka-unsupported", "Kafka " + version)
+                .doesNotContain("cannot be loaded");
+    }
+
+    @Test
+    void eachNodesFileGetsTheThreadCountsThatAreInForceThere() throws Exception {
+        cluster.config(
+                "brokers/<default>",
+                Map.of("num.io.threads", "32", "log.cleaner.threads", "4", "log.retention.ms", "-1"));
+        cluster.config("brokers/1", Map.of("num.io.threads", "2", "listener.name.plaintext.num.network.threads", "12"));
+        export();
+        cluster.refuses(APPLY + " --set log.cleaner.threads=1", "setting-invalid");
+        cluster.run("check ~/old --set log.cleaner.threads=2").exitsWith(0);
+
+        cluster.run(APPLY).exitsWith(0);
+        cluster.run(APPLY + "9 --metadata-dir ~/c --controller 9 --override broker.id=1")
+                .exitsWith(0);
+
+        assertThat(Files.readAllLines(cluster.path("new")))
+                .contains("num.io.threads=2", "log.cleaner.threads=4", "listener.name.plaintext.num.network.threads=12")
+                .doesNotContain("log.retention.ms=-1");
+        assertThat(Files.readAllLines(cluster.path("new9"))).contains("num.io.threads=32", "log.cleaner.threads=4");
+    }
+
+    @Test
+    void aQuotaInTheFileBecomesTheDefaultOfClientIdsUnlessThereIsOne() throws Exception {
+        String quotas = " --override quota.producer.default=100 --override quota.consumer.default=200";
+        cluster.config("clients/<default>", Map.of("consumer_byte_rate", "7"));
+        assertThat(subjects("check ~/old --override quota.producer.default=", "quota-converted"))
+                .isEmpty();
+
+        for (String step : List.of("check ~/old", EXPORT)) {
+            assertThat(subjects(step + quotas, "quota-converted"))
+                    .contains("producer")
+                    .doesNotContain("consumer");
+        }
+
+        assertThat(Export.read(cluster.path("export"))
+                        .snapshot()
+                        .all(ClientQuotaRecord.class)
+                        .map(each -> each.key() + "=" + each.value()))
+                .containsExactly("consumer_byte_rate=7.0", "producer_byte_rate=100.0");
+        assertThat(subjects(APPLY + quotas, "not-migrated"))
+                .contains("consumer")
+                .doesNotContain("producer");
+    }
+
+    @Test
+    void checkNamesAclsAndSettingsThatChangeTheirMeaning() throws Exception {
+        assertThat(subjects("check ~/old", "meaning-changed")).isEmpty();
+        cluster.znode(
+                "/kafka-acl/Topic/orders",
+                AclZnode.encode(List.of(
+                        new AclZnode.Entry("User:ann", "Allow", "127.0.0.0/8", "Read"),
+                        new AclZnode.Entry("User:bob", "Deny", "::1/128", "Read"),
+                        new AclZnode.Entry("User:eve", "Deny", "127.0.0.1", "Read"))));
+        cluster.config("brokers/1", Map.of("metric.reporters", "my.Own", "max.connections.per.ip", "0"));
+
+        assertThat(subjects("check ~/old", "acl-host-range"))
+                .contains("ALLOW READ for User:ann from 127.0.0.0/8 on LITERAL TOPIC orders", "User:bob")
+                .doesNotContain("User:eve");
+        assertThat(subjects(
+                        "check ~/old --override alter.config.policy.class.name=my.Own"
+                                + " --override group.coordinator.rebalance.protocols=classic",
+                        "meaning-changed"))
+                .contains("metric.reporters", "rebalance.protocols", "max.connections.per.ip", "alter.config.policy");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.regent.lab.node;
 
 import io.regent.local.node.BrokerJvm;
+import io.regent.local.node.KafkaLibraries;
 import io.regent.local.node.NodeLauncher;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,11 @@ public final class KRaftLauncher implements NodeLauncher {
     /** Kafka's version, from the name of its jar. */
     public String version() {
         return libraries.version();
+    }
+
+    /** The directory with Kafka's jars. */
+    public Path jars() {
+        return libraries.directory();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.regent.lab.node;
 import io.regent.admin.common.CommandFailure;
 import io.regent.local.cluster.ClusterFiles;
 import io.regent.local.node.BrokerJvm;
+import io.regent.local.node.KafkaLibraries;
 import io.regent.local.node.NodeLauncher;
 import io.regent.local.node.RegentLauncher;
 import java.nio.file.Path;

@@ -56,7 +56,7 @@ final class Rehearsal implements AutoCloseable {
     /** @throws CommandFailure if a step fails */
     void run(LocalCluster cluster) {
         ClusterCopy copy = new ClusterCopy(cluster, directory.path());
-        step("check", List.of(cluster.files().properties(cluster.brokers().getFirst())), newSettings());
+        step("check", List.of(cluster.files().properties(cluster.brokers().getFirst())), kafkaOptions());
         try (CleanUp restart = new CleanUp("restart-brokers", () -> restartBrokers(cluster))) {
             out.printf("%nStopping the brokers, and copying their data to %s%n", directory.path());
             restart.before(() -> cluster.stop(cluster.brokers()));
@@ -95,13 +95,14 @@ final class Rehearsal implements AutoCloseable {
     }
 
     private void apply(CopiedNode node) {
-        step("apply", node.arguments(), List.of("--export", export, "--output", node.newProperties()), newSettings());
+        step("apply", node.arguments(), List.of("--export", export, "--output", node.newProperties()), kafkaOptions());
     }
 
-    private List<String> newSettings() {
-        return plan.settings().entrySet().stream()
-                .flatMap(setting -> Stream.of("--set", setting.getKey() + "=" + setting.getValue()))
-                .toList();
+    private List<String> kafkaOptions() {
+        List<String> options =
+                new ArrayList<>(List.of("--kafka-home", plan.kafka().jars().toString()));
+        plan.settings().forEach((key, value) -> options.addAll(List.of("--set", key + "=" + value)));
+        return options;
     }
 
     private void step(String name, List<?>... arguments) {

@@ -1,7 +1,6 @@
-package io.regent.lab.node;
+package io.regent.local.node;
 
 import io.regent.admin.common.CommandFailure;
-import io.regent.local.node.RegentJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
  * @param directory where the jars are
  * @param version Kafka's version, from the name of its jar
  */
-record KafkaLibraries(Path directory, String version) {
+public record KafkaLibraries(Path directory, String version) {
     private static final Pattern KAFKA_JAR = Pattern.compile("kafka_2\\.\\d+-([\\d.]+).*\\.jar");
 
     /** The first major version without ZooKeeper mode. */
@@ -31,7 +30,7 @@ record KafkaLibraries(Path directory, String version) {
      * @param home an unpacked Kafka distribution, or its {@code libs} directory
      * @throws CommandFailure when there is no Kafka
      */
-    static KafkaLibraries in(Path home) {
+    public static KafkaLibraries in(Path home) {
         Path nested = home.resolve("libs");
         Path directory = (Files.isDirectory(nested) ? nested : home).toAbsolutePath();
         return new KafkaLibraries(
@@ -41,12 +40,12 @@ record KafkaLibraries(Path directory, String version) {
                                 () -> new CommandFailure("no Kafka in " + home + ": expected libs/kafka_2.13-*.jar")));
     }
 
-    boolean knowsZooKeeper() {
+    public boolean knowsZooKeeper() {
         return Integer.parseInt(version.substring(0, version.indexOf('.'))) < FIRST_WITHOUT_ZOOKEEPER;
     }
 
     /** The command that runs a main class of these jars on the JVM of this process. */
-    List<String> command(List<String> jvm, String mainClass, String... arguments) {
+    public List<String> command(List<String> jvm, String mainClass, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(RegentJvm.currentJava());
         command.addAll(jvm);

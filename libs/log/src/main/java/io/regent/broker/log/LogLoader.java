@@ -275,8 +275,10 @@ public final class LogLoader {
         ProducerStateManager scratch = recoveredProducers.get();
         new ProducerStateLoader(segments, environment.time())
                 .rebuild(scratch, origin.logStartOffset(), segment.baseOffset(), false);
-        SegmentRecovery.Result result = new SegmentRecovery(segment, config.indexInterval, scratch, epochs).run();
+        SegmentRecovery recovery = new SegmentRecovery(segment, config.indexInterval, scratch, epochs);
         boolean isActive = segments.lastSegment().filter(segment::equals).isPresent();
+        // Every start after a crash recovers the active segment, so its indexes can be overwritten in place.
+        SegmentRecovery.Result result = isActive ? recovery.run() : recovery.runRepeatably();
         // Let the producer state drop the completed transactions.
         scratch.onHighWatermarkUpdated(Long.MAX_VALUE);
         if (!isActive || segment.size() >= MIN_SNAPSHOT_SEGMENT_BYTES) {

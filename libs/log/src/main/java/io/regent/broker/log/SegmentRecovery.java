@@ -1,7 +1,11 @@
 package io.regent.broker.log;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Iterator;
 import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
@@ -71,8 +75,30 @@ final class SegmentRecovery {
      * @throws InvalidOffsetException when the offsets of the indexed batches do not ascend
      */
     Result run() throws IOException {
+        return writeIndexes(segment.offsetIndexFile());
+    }
+
+    /**
+     * As {@link #run}, but the segment has no offset index until all is done, so that the start after a kill or a disk
+     * error recovers it again. Below the recovery point it would otherwise trust unfinished indexes: aborted records
+     * would be read as committed, and retention would take the segment for older than it is.
+     */
+    Result runRepeatably() throws IOException {
+        Path index = segment.offsetIndexFile().toPath();
+        Path unfinished = Path.of(index + SegmentFiles.CLEANED_SUFFIX);
+        Files.deleteIfExists(index);
+        try {
+            Result result = writeIndexes(unfinished.toFile());
+            Files.move(unfinished, index, StandardCopyOption.ATOMIC_MOVE);
+            return result;
+        } finally {
+            Files.deleteIfExists(unfinished);
+        }
+    }
+
+    private Result writeIndexes(File offsetIndex) throws IOException {
         segment.txnIndex().reset();
-        try (IndexWriter offsets = new IndexWriter(segment.offsetIndexFile());
+        try (IndexWriter offsets = new IndexWriter(offsetIndex);
                 IndexWriter times = new IndexWriter(segment.timeIndexFile())) {
             try {
                 replayFile(offsets, times);

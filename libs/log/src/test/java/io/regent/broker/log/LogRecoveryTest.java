@@ -8,6 +8,7 @@ import static io.regent.broker.log.LogFixture.idempotent;
 import static io.regent.broker.log.LogFixture.record;
 import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.yammer.metrics.core.Timer;
 import java.io.File;
@@ -17,6 +18,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -141,6 +143,27 @@ class LogRecoveryTest {
         assertThat(values(log, 1)).containsExactly("2", "3");
         assertThat(log.fetchOffsetByTimestamp(LogFixture.START_MS).orElseThrow().offset)
                 .isZero();
+    }
+
+    @Test
+    void anInterruptedRebuildOfAFlushedSegmentIsRepeated() throws IOException {
+        append(log, "1", "2", "3");
+        LogFixture.roll(log);
+        log.close();
+        Path timeIndex = LogFileUtils.timeIndexFile(fixture.dir, 0).toPath();
+        byte[] entries = Files.readAllBytes(timeIndex);
+        Files.delete(LogFileUtils.offsetIndexFile(fixture.dir, 0).toPath());
+        Files.delete(timeIndex);
+        Files.createDirectory(timeIndex);
+        assertThatThrownBy(() -> reopen(new LogLoader.Checkpoints(true, 0, 3)))
+                .hasMessageContaining(timeIndex.toString());
+        // A kill just before the end leaves the padding, whose last entry dates the segment to 1970.
+        Files.delete(timeIndex);
+        Files.write(timeIndex, Arrays.copyOf(entries, 4096));
+
+        reopen(new LogLoader.Checkpoints(false, 0, 3));
+
+        assertThat(Files.readAllBytes(timeIndex)).isEqualTo(entries);
     }
 
     @Test

@@ -26,8 +26,8 @@ final class OverwrittenBatches {
         Set<Long> overwritten = new HashSet<>();
         int position = 0;
         for (RecordBatch batch : records.batches()) {
-            if (batch.magic() == RecordBatch.MAGIC_VALUE_V2 && !batch.isCompressed() && !batch.hasProducerId()) {
-                keysOf(records.buffer().slice(position, batch.sizeInBytes()))
+            if (isPlain(batch)) {
+                keysOf(records.buffer().slice(position, batch.sizeInBytes()), batch.countOrNull())
                         .map(keys -> latest.put(keys, batch.baseOffset()))
                         .ifPresent(overwritten::add);
             }
@@ -36,12 +36,22 @@ final class OverwrittenBatches {
         return overwritten;
     }
 
-    /** Returns empty for a batch with a tombstone, which also removes the records of open transactions. */
-    private static Optional<Keys> keysOf(ByteBuffer batch) {
+    private static boolean isPlain(RecordBatch batch) {
+        return batch.magic() == RecordBatch.MAGIC_VALUE_V2
+                && !batch.isCompressed()
+                && !batch.hasProducerId()
+                && !batch.isControlBatch();
+    }
+
+    /**
+     * Returns empty for a batch with a tombstone, which also removes the records of open transactions. Like the
+     * decoder, it sees only as many records as the header counts, even if that count is damaged.
+     */
+    private static Optional<Keys> keysOf(ByteBuffer batch, int count) {
         byte[] keys = new byte[batch.limit()];
         int size = 0;
         batch.position(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
-        while (batch.hasRemaining()) {
+        for (int read = 0; read < count; read++) {
             int length = ByteUtils.readVarint(batch);
             int end = batch.position() + length;
             // Skip the attributes, the timestamp and the offset.

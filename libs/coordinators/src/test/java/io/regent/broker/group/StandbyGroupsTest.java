@@ -113,7 +113,7 @@ class StandbyGroupsTest {
         var classic = new GroupMetadataKey().setGroup(group);
         var modern = new ConsumerGroupMetadataKey().setGroupId(group);
         var member = new ConsumerGroupMemberMetadataKey().setGroupId(group).setMemberId("member");
-        switch (random.nextInt(16)) {
+        switch (random.nextInt(19)) {
             case 0, 1, 2, 3 -> replica.appendInTransaction(producer, commit(group, partition, step));
             case 4, 5 -> replica.end(producer, ControlRecordType.COMMIT);
             case 6 -> replica.end(producer, ControlRecordType.ABORT);
@@ -127,6 +127,8 @@ class StandbyGroupsTest {
                         tombstone(classic),
                         entry(member, new ConsumerGroupMemberMetadataValue().setClientId("client" + step)),
                         entry(modern, new ConsumerGroupMetadataValue().setEpoch(step)));
+            // A standby skips the earlier of two such batches, but only if all their keys are equal.
+            case 12, 13, 14 -> replica.append(commit("a", 0, step), commit("a", partition, step));
             default -> replica.append(commit(group, partition, step));
         }
     }

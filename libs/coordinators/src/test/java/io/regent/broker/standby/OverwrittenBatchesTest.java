@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,16 @@ class OverwrittenBatchesTest {
         append(0, record("a", "1"));
         append(1, record("a", "2"));
         log.position(log.position() - 1);
+
+        assertThat(overwritten()).isEmpty();
+    }
+
+    @Test
+    void aBatchWhoseDamagedCountHidesItsRecordsOverwritesNothing() {
+        append(0, record("a", "1"));
+        int damaged = log.position();
+        append(1, record("a", "2"));
+        log.putInt(damaged + DefaultRecordBatch.RECORDS_COUNT_OFFSET, 0);
 
         assertThat(overwritten()).isEmpty();
     }

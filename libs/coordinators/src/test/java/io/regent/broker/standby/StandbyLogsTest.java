@@ -43,6 +43,14 @@ class StandbyLogsTest {
     }
 
     @Test
+    void skippedBatchesAreNotTakenForCompactedOnes() {
+        replica.append(record("a", "2"), record("b", "3"));
+        replica.append(record("a", "4"), record("b", "5"));
+
+        assertThat(values()).contains(List.of("4", "5"));
+    }
+
+    @Test
     void aTruncationAboveTheHighWatermarkKeepsThePartitionReady() {
         replica.append(record("a", "lost"));
         replica.read();

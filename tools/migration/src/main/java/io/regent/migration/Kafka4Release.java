@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 /** A release of Apache Kafka, and whether a cluster may move to it. Immutable. */
 public record Kafka4Release(int major, int minor, int patch) {
     /**
-     * Older releases erase the eligible leader replicas of the export when a broker reports its directories. Some also
-     * open their logs without the dynamic defaults (KAFKA-19642), so that the file's retention time deletes records.
+     * Older releases erase the eligible leader replicas of the export when a broker reports its directories. Kafka 4.0
+     * also opens its logs without the dynamic defaults, so that the file's retention time deletes records.
      */
     public static final Kafka4Release OLDEST = new Kafka4Release(4, 3, 0);
 

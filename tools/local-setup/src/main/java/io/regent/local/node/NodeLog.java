@@ -37,8 +37,13 @@ public final class NodeLog {
                 isList = false;
             }
         }
-        if (reason.isEmpty() && !lines.isEmpty()) {
-            reason = lines.get(lines.size() - 1).strip();
+        if (reason.isEmpty()) {
+            // The frames of a stack trace begin with a tab, and give no reason.
+            reason = lines.reversed().stream()
+                    .filter(line -> !line.startsWith("\t"))
+                    .findFirst()
+                    .orElse("")
+                    .strip();
         }
         return reason.length() > MAX_REASON_CHARACTERS ? reason.substring(0, MAX_REASON_CHARACTERS) + "…" : reason;
     }

@@ -20,6 +20,12 @@ class NodeLogTest {
     }
 
     @Test
+    void theFramesOfAStackTraceAreNoReason() {
+        assertThat(NodeLog.reason(List.of("Caused by: this", "\tat a.B.c(B.java:1)", "\t... 1 more")))
+                .isEqualTo("Caused by: this");
+    }
+
+    @Test
     void aMissingLogIsReported() {
         assertThat(NodeLog.reason(Path.of("/nowhere/at/all"))).startsWith("its log cannot be read");
     }

@@ -2,6 +2,7 @@ package io.regent.container;
 
 import com.google.common.primitives.Ints;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 
@@ -20,7 +21,21 @@ final class InternalTopics {
 
     private static final int KAFKAS_REPLICAS = 3;
 
+    private static final Pattern ON_LOOPBACK = Pattern.compile(".+://(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+");
+
     private InternalTopics() {}
+
+    /**
+     * Whether the broker advertises no address at which another container could reach it. An id suggests a cluster on
+     * the host's network.
+     */
+    static boolean isOnlyLocal(Draft draft) {
+        List<String> advertised =
+                Draft.words(draft.get(Draft.ADVERTISED_LISTENERS).orElse(""));
+        return !draft.has("broker.id")
+                && !advertised.isEmpty()
+                && advertised.stream().allMatch(ON_LOOPBACK.asMatchPredicate());
+    }
 
     /** Whether the user replicates topics by default, or asks anywhere for as many brokers as Kafka's default needs. */
     static boolean isReplicationWanted(Draft draft, List<CreatableTopic> firstTopics) {

@@ -72,8 +72,9 @@ record Setup(
         List<CreatableTopic> topics = FirstTopics.of(draft);
         boolean isAlone =
                 zooKeeper.isPresent() && draft.variable(ZOOKEEPER_PORT).isEmpty();
-        boolean mayBeAlone =
-                (zooKeeper.isPresent() || expectsSampleFile) && !InternalTopics.isReplicationWanted(draft, topics);
+        boolean isOnlyLocal = !hasMountedFile && InternalTopics.isOnlyLocal(draft);
+        boolean mayBeAlone = (zooKeeper.isPresent() || expectsSampleFile || isOnlyLocal)
+                && !InternalTopics.isReplicationWanted(draft, topics);
         if (isAlone || mayBeAlone) {
             InternalTopics.defaultToOneReplica(draft);
         } else {

@@ -156,7 +156,9 @@ class SetupTest {
                 INSIDE_AND_OUTSIDE + ";KAFKA_ADVERTISED_HOST_NAME=h;KAFKA_ADVERTISED_PORT=1",
                 "KAFKA_PORT=9092",
                 "KAFKA_CFG_NUM_PARTITIONS=2",
-                "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092",
+                "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092;KAFKA_BROKER_ID=1",
+                "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092;KAFKA_DEFAULT_REPLICATION_FACTOR=2",
+                "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092,B://h:1;KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=PLAINTEXT:PLAINTEXT,B:PLAINTEXT",
                 "KAFKA_ADVERTISED_HOST_NAME=h;KAFKA_DEFAULT_REPLICATION_FACTOR=2",
                 "KAFKA_CREATE_TOPICS=a:1:1,b:1:3",
                 "ALLOW_PLAINTEXT_LISTENER=yes;KAFKA_CFG_DEFAULT_REPLICATION_FACTOR=3",
@@ -170,6 +172,14 @@ class SetupTest {
 
         assertThat(internalReplicasAndMinIsr(setup)).containsExactly("3", "3", "2");
         assertThat(setup.notes()).anyMatch(note -> note.contains("with fewer brokers set KAFKA_"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost", "127.0.0.1"})
+    void aBrokerWithoutAnIdThatAdvertisesOnlyLocalhostDefaultsToOneReplica(String host) throws Exception {
+        Setup setup = setup(ZOOKEEPER, "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://" + host + ":9092");
+
+        assertThat(internalReplicasAndMinIsr(setup)).containsExactly("1", "1", "1");
     }
 
     @Test

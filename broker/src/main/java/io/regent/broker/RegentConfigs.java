@@ -1,6 +1,7 @@
 package io.regent.broker;
 
 import com.google.common.net.HostAndPort;
+import io.regent.broker.group.settings.GroupKeys;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.metadata.PlanHead;
 import io.regent.zk.client.ZkSecurity;
@@ -135,6 +136,12 @@ public final class RegentConfigs {
             "The memory in which a broker keeps the last value of each key of its replicas of __consumer_offsets and"
                     + " __transaction_state, in bytes. It uses an eighth of the heap at most. A partition that does not"
                     + " fit is replayed from its log after an election, which takes longer. With 0, all are.";
+
+    public static final String GROUPS_MAX_BYTES_CONFIG = GroupKeys.MAX_BYTES;
+    private static final String GROUPS_MAX_BYTES_DOC =
+            "The estimated memory of a broker's consumer and streams groups, in bytes; 0 means a quarter of the heap."
+                    + " Beyond it, new groups are refused, while the members of existing ones can still restart."
+                    + " Classic groups and offsets do not count.";
 
     public static final String FEATURES_AUTO_ENABLE_CONFIG = "regent.features.auto.enable";
     private static final String FEATURES_AUTO_ENABLE_DOC =
@@ -272,6 +279,13 @@ public final class RegentConfigs {
                         ConfigDef.Range.atLeast(0),
                         ConfigDef.Importance.LOW,
                         COORDINATOR_STANDBY_MAX_BYTES_DOC)
+                .define(
+                        GROUPS_MAX_BYTES_CONFIG,
+                        ConfigDef.Type.LONG,
+                        0L,
+                        ConfigDef.Range.atLeast(0),
+                        ConfigDef.Importance.LOW,
+                        GROUPS_MAX_BYTES_DOC)
                 .define(
                         FEATURES_AUTO_ENABLE_CONFIG,
                         ConfigDef.Type.BOOLEAN,

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Level;
 import com.google.common.collect.Iterables;
 import com.google.common.net.HostAndPort;
+import com.yammer.metrics.core.Gauge;
+import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.cluster.feature.ClusterFeatureGate;
@@ -33,9 +35,17 @@ import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
+import org.apache.kafka.common.requests.ListGroupsRequest;
+import org.apache.kafka.common.requests.ListGroupsResponse;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
@@ -46,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Features in a running cluster. */
 @Tag("thorough")
@@ -153,9 +164,70 @@ class FeatureGateTest {
         assertThatThrownBy(admin.createTopics(List.of(new NewTopic("two", 1, (short) 2)))
                         .all()::get)
                 .hasCauseInstanceOf(InvalidReplicationFactorException.class);
+        await().atMost(TIMEOUT).until(() -> problems().toString().contains("node 2 does not support"));
 
         setLevel(0);
         await().atMost(TIMEOUT).until(() -> broker.liveBrokerIds().contains(2));
+        await().atMost(TIMEOUT).until(this::problems, List::isEmpty);
+    }
+
+    @Test
+    void aStandbyControllerWithoutTopicIdsAndAFeatureExcludeEachOther() throws Exception {
+        var old = Map.of("regent.node.roles", "controller", "inter.broker.protocol.version", "2.7");
+        BrokerServer standby = cluster.start(9, old);
+        assertThatThrownBy(() -> setLevel(1)).hasMessageContainingAll("controller 9", "inter.broker.protocol.version");
+
+        standby.shutdown();
+        setLevel(1);
+        assertThatThrownBy(() -> cluster.start(8, old))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContaining("need topic ids");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGroupIsConvertedWhenAnOlderControllerHasRemovedItsFeature(boolean whileStopped) throws Exception {
+        setLevel(1);
+        awaitJoined("billing");
+        if (whileStopped) {
+            broker.shutdown();
+        }
+        zooKeeper.setData(FeatureZnode.PATH, FeatureZnode.encode(ProtocolLevel.V2_4.features()), -1);
+        if (whileStopped) {
+            broker = cluster.start(1);
+        }
+
+        var list = new ListGroupsRequest.Builder(new ListGroupsRequestData());
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                ((ListGroupsResponse) send(list)).data().groups())
+                        .extracting(group -> group.groupType() + " " + group.groupState())
+                        .containsExactly("classic Empty"));
+    }
+
+    @Test
+    void theBudgetOfGroupsHasAKeyAndMetrics() throws Exception {
+        setLevel(1);
+        awaitJoined("billing");
+        broker.shutdown();
+        broker = cluster.start(1, Map.of(RegentConfigs.GROUPS_MAX_BYTES_CONFIG, "1000"));
+        await().atMost(TIMEOUT).until(() -> heartbeat("new", 0), Errors.GROUP_MAX_SIZE_REACHED::equals);
+
+        await().atMost(TIMEOUT).until(() -> memoryGauge("UsedBytes") > 1_000);
+        assertThat(memoryGauge("MaxBytes")).isEqualTo(1_000);
+        assertThat(memoryGauge("Refusals")).isOne();
+    }
+
+    private static long memoryGauge(String name) {
+        var full = KafkaYammerMetrics.getMetricName("kafka.server", "GroupMemory", name);
+        return (Long)
+                ((Gauge<?>) KafkaYammerMetrics.defaultRegistry().allMetrics().get(full)).value();
+    }
+
+    private List<String> problems() throws IOException {
+        ApiVersionsRequest request = HealthReport.request();
+        var builder = new ApiVersionsRequest.Builder(request.data(), request.version(), request.version());
+        return HealthReport.in(((ApiVersionsResponse) send(builder)).data()).problems();
     }
 
     @ParameterizedTest
@@ -217,18 +289,22 @@ class FeatureGateTest {
                 .setRebalanceTimeoutMs(60_000)
                 .setSubscribedTopicNames(List.of("events"))
                 .setTopicPartitions(List.of());
+        return Iterables.getOnlyElement(send(new ConsumerGroupHeartbeatRequest.Builder(data))
+                .errorCounts()
+                .keySet());
+    }
+
+    private AbstractResponse send(AbstractRequest.Builder<?> request) throws IOException {
         HostAndPort address = HostAndPort.fromString(TestCluster.address(broker));
         try (OutgoingSecurity security = OutgoingSecurity.of(
                         BrokerConfig.fromMap(Map.of("zookeeper.connect", cluster.zooKeeperConnect())));
                 BlockingSender sender =
                         new BlockingSender("invoices", security, (int) TIMEOUT.toMillis(), Time.SYSTEM)) {
-            return Iterables.getOnlyElement(sender.send(
+            return sender.send(
                             new Node(broker.brokerId(), address.getHost(), address.getPort()),
-                            new ConsumerGroupHeartbeatRequest.Builder(data),
+                            request,
                             BlockingSender.Interruption.NONE)
-                    .responseBody()
-                    .errorCounts()
-                    .keySet());
+                    .responseBody();
         }
     }
 }

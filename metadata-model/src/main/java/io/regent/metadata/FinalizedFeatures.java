@@ -69,6 +69,14 @@ public record FinalizedFeatures(
                         + ", which this version of Regent does not support");
     }
 
+    /** Why a node with this protocol level of its own cannot be in the cluster; empty if it can. */
+    public Optional<String> conflictWith(ProtocolLevel ownLevel) {
+        return ownLevel.hasTopicIds() || active().isEmpty()
+                ? Optional.empty()
+                : Optional.of("The enabled features " + active()
+                        + " need topic ids, and so inter.broker.protocol.version 2.8 or newer on this node");
+    }
+
     /**
      * These features in the format for this protocol level. Regent's features keep Kafka's brokers out, so they stay at
      * every level, and in the first format: Kafka 2.8 cannot parse the second one, and would keep running.

@@ -6,6 +6,7 @@ import static io.regent.testkit.Orders.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,22 @@ class KilledBrokersTest {
             write(cluster);
 
             cluster.start(cluster.killController());
+
+            assertThat(write(cluster)).isEqualTo(1);
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void aClusterWithAMinimumOfTwoThatDiedInTurnTakesWritesOnceTheLastBrokerIsBack() throws Exception {
+        try (RegentCluster cluster = RegentCluster.builder()
+                .brokers(3)
+                .property("min.insync.replicas", "2")
+                .start()) {
+            write(cluster);
+            List.of(1, 2, 3).forEach(cluster::kill);
+
+            List.of(1, 2, 3).forEach(cluster::start);
 
             assertThat(write(cluster)).isEqualTo(1);
         }

@@ -103,6 +103,7 @@ public final class BrokerApis implements AutoCloseable {
             TransactionService transactions,
             MetadataCache metadata,
             UnannouncedTopics unannounced,
+            BrokerShortage shortage,
             Optional<Authorizer> authorizer,
             Optional<DelegationTokens> tokens,
             FeatureGate features,
@@ -212,7 +213,7 @@ public final class BrokerApis implements AutoCloseable {
                 new AutoCreatedTopics(config, groups.topicConfigs()),
                 controller,
                 remote::createTopics,
-                new BrokerShortage(config, metadata, BrokerShortage.START_GAP));
+                components.shortage());
         new MetadataHandler(
                         identity.clusterId(),
                         metadata,

@@ -7,6 +7,7 @@ import io.regent.broker.api.config.LogbackLoggers;
 import io.regent.broker.api.controller.ControllerOnlyHandler;
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.topic.BrokerShortage;
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.cluster.BrokerMetrics;
@@ -23,6 +24,8 @@ import io.regent.broker.cluster.feature.ClusterFeatureGate;
 import io.regent.broker.cluster.feature.FeatureMirror;
 import io.regent.broker.cluster.feature.FeatureUpdater;
 import io.regent.broker.cluster.feature.GroupsWithMembers;
+import io.regent.broker.cluster.feature.IncompatibleNodes;
+import io.regent.broker.cluster.feature.OrphanConverter;
 import io.regent.broker.cluster.feature.RetirementReporter;
 import io.regent.broker.cluster.feed.ConfigFeeds;
 import io.regent.broker.cluster.feed.TopicConfigFeed;
@@ -245,9 +248,9 @@ public final class BrokerAssembly {
                 self, initial, replicas, remote, sensors, new MetadataGroupContext(metadata, unannounced, authorizer));
         followGroupSettings(configuration, coordinators.groups().settings());
         coordinating.complete(coordinators);
-        parts.push(
-                "conversion of groups",
-                new RetirementReporter(brokerId, cluster.session(), features, coordinators.groups()));
+        startGroupConversions(self, features, coordinators.groups());
+        BrokerShortage shortage = new BrokerShortage(config, metadata, BrokerShortage.START_GAP);
+        IncompatibleNodes incompatible = followIncompatibleNodes(self, features, controller, storage);
 
         BrokerApis apis = new BrokerApis(
                 configuration.dynamic(),
@@ -259,6 +262,7 @@ public final class BrokerAssembly {
                         coordinators.transactions(),
                         metadata,
                         unannounced,
+                        shortage,
                         authorizer,
                         tokens,
                         new ClusterFeatureGate(
@@ -271,7 +275,8 @@ public final class BrokerAssembly {
         parts.push("fetch sessions", apis);
         ProcessFaults faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
         orderShutdown(self, server, controller, faults);
-        registerAndServe(self, storage, server, listeners, controller, apis.router(health));
+        ApiRouter router = apis.router(() -> withFindings(health.get(), shortage, incompatible));
+        registerAndServe(self, storage, server, listeners, controller, router);
         watchDisks(self, storage, server, controller);
         checkAdvertisedAddress(self, configuration.current(), server);
         startHealing(self, controller);
@@ -304,9 +309,25 @@ public final class BrokerAssembly {
      * can lead.
      */
     private FeatureMirror followFeatures(ClusterConnection cluster) {
-        FeatureMirror features = parts.keep("features", new FeatureMirror(cluster.session()));
+        FeatureMirror features =
+                parts.keep("features", new FeatureMirror(cluster.session(), BrokerIdentity.protocolLevel(config)));
         features.start(fail);
         return features;
+    }
+
+    private void startGroupConversions(Member self, FeatureMirror features, LocalGroupCoordinator groups) {
+        var session = self.cluster().session();
+        parts.push("conversion of groups", new RetirementReporter(self.id(), session, features, groups));
+        parts.push("conversion of orphaned groups", new OrphanConverter(session, features, groups.orphans()));
+    }
+
+    private IncompatibleNodes followIncompatibleNodes(
+            Member self, FeatureMirror features, LocalControllerNode controller, Storage storage) {
+        IncompatibleNodes nodes = new IncompatibleNodes(self.cluster().znodes(), features, controller::isActive);
+        long periodMs = IncompatibleNodes.REFRESH_MS;
+        Future<?> reads = storage.scheduler().schedule("incompatible-nodes", nodes::refresh, periodMs, periodMs);
+        parts.push("search for incompatible nodes", () -> reads.cancel(false));
+        return nodes;
     }
 
     private FeatureUpdater startFeatureUpdates(Member self, FeatureMirror features, LocalControllerNode controller) {
@@ -716,6 +737,12 @@ public final class BrokerAssembly {
         return replicas.isDone()
                 ? new HealthReport(false, replicas.join().writeObstacles(controller.suspected()))
                 : HealthReport.NONE;
+    }
+
+    /** The file of a controller-only node need not have the brokers' replication factors. */
+    private HealthReport withFindings(HealthReport ofWrites, BrokerShortage shortage, IncompatibleNodes incompatible) {
+        return ofWrites.with(incompatible.describe(), List.of())
+                .with(shortage.problems(System.nanoTime()), config.hasBrokerRole() ? shortage.warnings() : List.of());
     }
 
     private void checkAdvertisedAddress(Member self, BrokerConfig current, RequestServer server) {

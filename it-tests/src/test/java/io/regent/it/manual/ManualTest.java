@@ -50,6 +50,7 @@ class ManualTest {
             "InvalidProducerEpochException",
             "KafkaServer",
             "LagMs",
+            "MaxBytes",
             "MBeans",
             "NetworkProcessorAvgIdlePercent",
             "OAuthBearerValidatorCallbackHandler",
@@ -66,7 +67,8 @@ class ManualTest {
             "SuppressedAuditLinesPerSec",
             "TopicCount",
             "TransactionAbortableException",
-            "UnderReplicatedPartitions");
+            "UnderReplicatedPartitions",
+            "UsedBytes");
 
     @Test
     void everyLinkLeadsToAFileAndItsHeading() throws IOException {

@@ -3,22 +3,25 @@ package io.regent.broker.api.routing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 
 /**
- * What keeps partitions from taking writes, as far as one broker knows. Immutable.
+ * What keeps partitions from taking writes, and what else is wrong, as far as one broker knows. Immutable.
  *
  * <p>Kafka's protocol has no request for this. So a broker adds the report to its ApiVersions response as a tagged
  * field, but only for the client software {@code regent-health}. Kafka's brokers answer that request without a report.
- * The request needs no right, so a report names no topics and no paths.
+ * The request needs no right, so a report names no topics of users and no paths.
  *
  * @param stalled whether a disk of the broker has stalled. That is the only obstacle then
  * @param obstacles clauses that name the broker; empty if it knows none
+ * @param problems clauses on other faults of the cluster, which several brokers may report alike
+ * @param warnings the same for faults that have affected no client lately
  */
-public record HealthReport(boolean stalled, List<String> obstacles) {
+public record HealthReport(boolean stalled, List<String> obstacles, List<String> problems, List<String> warnings) {
     public static final HealthReport NONE = new HealthReport(false, List.of());
 
     private static final String SOFTWARE = "regent-health";
@@ -27,9 +30,17 @@ public record HealthReport(boolean stalled, List<String> obstacles) {
     // Kafka numbers its own tags from 0.
     private static final int TAG_OF_STALL = 20_000;
     private static final int TAG_OF_PARTITIONS = 20_001;
+    private static final int TAG_OF_PROBLEMS = 20_002;
+    private static final int TAG_OF_WARNINGS = 20_003;
 
     public HealthReport {
         obstacles = List.copyOf(obstacles);
+        problems = List.copyOf(problems);
+        warnings = List.copyOf(warnings);
+    }
+
+    public HealthReport(boolean stalled, List<String> obstacles) {
+        this(stalled, obstacles, List.of(), List.of());
     }
 
     public static HealthReport ofStall(int brokerId) {
@@ -47,18 +58,39 @@ public record HealthReport(boolean stalled, List<String> obstacles) {
         return SOFTWARE.equals(request.data().clientSoftwareName());
     }
 
+    /** Adds findings that do not concern the writes to a partition. */
+    public HealthReport with(List<String> moreProblems, List<String> moreWarnings) {
+        return new HealthReport(
+                stalled,
+                obstacles,
+                Stream.concat(problems.stream(), moreProblems.stream()).toList(),
+                Stream.concat(warnings.stream(), moreWarnings.stream()).toList());
+    }
+
     void addTo(ApiVersionsResponseData response) {
-        byte[] lines = String.join("\n", obstacles).getBytes(UTF_8);
-        response.unknownTaggedFields().add(new RawTaggedField(stalled ? TAG_OF_STALL : TAG_OF_PARTITIONS, lines));
+        add(response, stalled ? TAG_OF_STALL : TAG_OF_PARTITIONS, obstacles);
+        add(response, TAG_OF_PROBLEMS, problems);
+        add(response, TAG_OF_WARNINGS, warnings);
+    }
+
+    private static void add(ApiVersionsResponseData response, int tag, List<String> lines) {
+        response.unknownTaggedFields()
+                .add(new RawTaggedField(tag, String.join("\n", lines).getBytes(UTF_8)));
     }
 
     public static HealthReport in(ApiVersionsResponseData response) {
+        boolean stalled = !lines(response, TAG_OF_STALL).isEmpty();
+        return new HealthReport(
+                stalled,
+                lines(response, stalled ? TAG_OF_STALL : TAG_OF_PARTITIONS),
+                lines(response, TAG_OF_PROBLEMS),
+                lines(response, TAG_OF_WARNINGS));
+    }
+
+    private static List<String> lines(ApiVersionsResponseData response, int tag) {
         return response.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == TAG_OF_STALL || field.tag() == TAG_OF_PARTITIONS)
-                .map(field -> new HealthReport(
-                        field.tag() == TAG_OF_STALL,
-                        new String(field.data(), UTF_8).lines().toList()))
-                .findFirst()
-                .orElse(NONE);
+                .filter(field -> field.tag() == tag)
+                .flatMap(field -> new String(field.data(), UTF_8).lines())
+                .toList();
     }
 }

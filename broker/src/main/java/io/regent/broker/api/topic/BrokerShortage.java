@@ -3,6 +3,8 @@ package io.regent.broker.api.topic;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -16,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Logs once for each key that topics cannot be created automatically, because there are fewer brokers than the key
- * demands. Clients repeat such a request several times a second. Any thread; no call blocks.
+ * demands. Clients repeat such a request several times a second. It also tells health checks about the internal topics.
+ * Any thread; no call blocks.
  */
 public final class BrokerShortage {
 
@@ -27,6 +30,14 @@ public final class BrokerShortage {
      * them.
      */
     public static final Duration START_GAP = Duration.ofSeconds(10);
+
+    /** How long a refusal counts as a problem, so that one stray client does not leave a cluster unhealthy. */
+    static final Duration PROBLEM_LASTS = Duration.ofMinutes(5);
+
+    private record Refusal(int brokers, String message, long atNs) {}
+
+    /** The last refusal of each internal topic. */
+    private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
 
     private final AbstractConfig config;
     private final MetadataCache metadata;
@@ -47,11 +58,14 @@ public final class BrokerShortage {
 
     /** The controller has refused the topic's replication factor, with this message. */
     void refused(String topic, String message) {
+        int brokers = metadata.current().aliveBrokers().size();
+        if (Topic.isInternal(topic)) {
+            refusals.put(topic, new Refusal(brokers, message, System.nanoTime()));
+        }
         String key = keyOf(topic);
         if (!reported.add(key)) {
             return;
         }
-        int brokers = metadata.current().aliveBrokers().size();
         Predicate<MetadataSnapshot> isOutdated =
                 now -> now.contains(topic) || now.aliveBrokers().size() > brokers;
         long waitMs = startGap.minusNanos(System.nanoTime() - lastStartNs).toMillis();
@@ -61,7 +75,7 @@ public final class BrokerShortage {
                         lastStartNs = System.nanoTime();
                         reported.remove(key);
                     } else {
-                        warn(topic, key, brokers, message);
+                        LOG.warn("{}", explain(topic, brokers, message));
                     }
                 })
                 .exceptionally(failure -> {
@@ -79,6 +93,32 @@ public final class BrokerShortage {
         reported.remove(keyOf(topic));
     }
 
+    /** Explains each internal topic that a client has needed lately, and that still cannot be created. */
+    public List<String> problems(long nowNs) {
+        MetadataSnapshot now = metadata.current();
+        int brokers = now.aliveBrokers().size();
+        return refusals.entrySet().stream()
+                .filter(each -> !now.contains(each.getKey())
+                        && brokers <= each.getValue().brokers()
+                        && nowNs - each.getValue().atNs() < PROBLEM_LASTS.toNanos())
+                .map(each -> explain(each.getKey(), brokers, each.getValue().message()))
+                .toList();
+    }
+
+    /** Explains why the first group would not work. Transactions are left out, since many clusters never have any. */
+    public List<String> warnings() {
+        MetadataSnapshot now = metadata.current();
+        String topic = Topic.GROUP_METADATA_TOPIC_NAME;
+        int brokers = now.aliveBrokers().size();
+        return !now.contains(topic) && brokers > 0 && brokers < replicasOf(topic)
+                ? List.of(explain(topic, brokers, ""))
+                : List.of();
+    }
+
+    private int replicasOf(String topic) {
+        return ((Number) config.values().get(keyOf(topic))).intValue();
+    }
+
     private static String keyOf(String topic) {
         return switch (topic) {
             case Topic.GROUP_METADATA_TOPIC_NAME -> GroupCoordinatorConfig.OFFSETS_TOPIC_REPLICATION_FACTOR_CONFIG;
@@ -88,8 +128,8 @@ public final class BrokerShortage {
         };
     }
 
-    private void warn(String topic, String key, int brokers, String message) {
-        int replicas = ((Number) config.values().get(key)).intValue();
+    private String explain(String topic, int brokers, String message) {
+        int replicas = replicasOf(topic);
         String effect = switch (topic) {
             case Topic.GROUP_METADATA_TOPIC_NAME -> "Consumer groups do not work: " + topic;
             case Topic.TRANSACTION_STATE_TOPIC_NAME -> "Transactions do not work: " + topic;
@@ -102,13 +142,13 @@ public final class BrokerShortage {
                 : "too few brokers are available (" + message + ")";
         String minIsr = TransactionLogConfigs.TRANSACTIONS_TOPIC_MIN_ISR_CONFIG;
         boolean lowerMinIsr = topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME) && config.getInt(minIsr) > brokers;
-        LOG.warn(
-                "{} cannot be created, because {} is {} and {}; start more brokers{}{}",
-                effect,
-                key,
-                replicas,
-                reason,
-                replicas > 1 ? ", or lower that key" : "",
-                replicas > 1 && lowerMinIsr ? " and " + minIsr : "");
+        return "%s cannot be created, because %s is %s and %s; start more brokers%s%s"
+                .formatted(
+                        effect,
+                        keyOf(topic),
+                        replicas,
+                        reason,
+                        replicas > 1 ? ", or lower that key" : "",
+                        replicas > 1 && lowerMinIsr ? " and " + minIsr : "");
     }
 }

@@ -6,6 +6,7 @@ import io.regent.broker.StartupException;
 import io.regent.broker.api.controller.LocalController;
 import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.cluster.insight.BrokerInsight;
+import io.regent.broker.cluster.registration.BrokerIdentity;
 import io.regent.broker.cluster.registration.NodeRegistration;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
@@ -33,7 +34,6 @@ import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
-import io.regent.metadata.ProtocolLevel;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -47,7 +47,6 @@ import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.network.SocketServerConfigs;
-import org.apache.kafka.server.common.MetadataVersion;
 
 /**
  * This broker's own controller, and the address of the active controller.
@@ -151,13 +150,6 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 listener -> node(registration.withEndpoints(nodeRegistration.advertised()), listener));
     }
 
-    private static ProtocolLevel protocolLevel(BrokerConfig config) {
-        String[] release = MetadataVersion.fromVersionString(config.interBrokerProtocolVersion())
-                .shortVersion()
-                .split("\\.", -1);
-        return ProtocolLevel.of(Integer.parseInt(release[0]), Integer.parseInt(release[1]));
-    }
-
     public static ControllerSettings controllerSettings(BrokerConfig config) {
         return new ControllerSettings(
                 config.uncleanLeaderElectionEnable(),
@@ -165,7 +157,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 (short) config.defaultReplicationFactor(),
                 config.deleteTopicEnable(),
                 config.leaderImbalancePerBrokerPercentage(),
-                protocolLevel(config),
+                BrokerIdentity.protocolLevel(config),
                 config.getLong(RegentConfigs.LEADER_RECOVERY_TIMEOUT_MS_CONFIG));
     }
 

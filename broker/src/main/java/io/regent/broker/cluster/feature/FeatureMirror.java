@@ -4,6 +4,7 @@ import io.regent.broker.StartupException;
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.metadata.Feature;
 import io.regent.metadata.FinalizedFeatures;
+import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.FeatureZnode;
@@ -27,12 +28,15 @@ public final class FeatureMirror implements ZkSession.Listener, AutoCloseable {
     private static final FinalizedFeatures NONE = FinalizedFeatures.none(FinalizedFeatures.FIRST_FORMAT, false);
 
     private final ZkSession session;
+    private final ProtocolLevel ownLevel;
     private final WatchedZnode<Optional<Znode>> watched;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     private volatile ZnodeCopy<FinalizedFeatures> copy = ZnodeCopy.absent();
 
-    public FeatureMirror(ZkSession session) {
+    /** @param ownLevel the level of this node's inter.broker.protocol.version */
+    public FeatureMirror(ZkSession session, ProtocolLevel ownLevel) {
+        this.ownLevel = ownLevel;
         this.session = session;
         this.watched = new WatchedZnode<>(
                 FeatureZnode.PATH,
@@ -60,7 +64,10 @@ public final class FeatureMirror implements ZkSession.Listener, AutoCloseable {
     }
 
     private Optional<String> incompatibility() {
-        return features().incompatibility().map(reason -> reason + ". Upgrade this node, or disable the feature");
+        return features()
+                .incompatibility()
+                .map(reason -> reason + ". Upgrade this node, or disable the feature")
+                .or(() -> features().conflictWith(ownLevel));
     }
 
     ZnodeCopy<FinalizedFeatures> copy() {
@@ -71,6 +78,10 @@ public final class FeatureMirror implements ZkSession.Listener, AutoCloseable {
         return copy.content().orElse(NONE);
     }
 
+    boolean isKnownToBeOff(Feature feature) {
+        return !copy.isUnreadable() && !features().has(feature);
+    }
+
     /** The listener runs on the session's thread. */
     void onChange(Runnable listener) {
         listeners.add(listener);
@@ -79,7 +90,10 @@ public final class FeatureMirror implements ZkSession.Listener, AutoCloseable {
     /** Completes when the copy has every change that was made before this call. */
     CompletableFuture<Void> refresh() {
         return RetriedCall.call(
-                session, handle -> handle.read(FeatureZnode.PATH).thenAccept(this::update));
+                session,
+                handle -> handle.sync(FeatureZnode.PATH)
+                        .thenCompose(synced -> handle.read(FeatureZnode.PATH))
+                        .thenAccept(this::update));
     }
 
     private void update(Optional<Znode> found) {

@@ -9,14 +9,17 @@ import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.Feature;
+import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.znode.BrokerZnode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.config.ServerConfigs;
 
 /**
@@ -70,9 +73,18 @@ public final class BrokerIdentity {
                 endpoints(config.advertisedListeners(), boundPort),
                 config.rack(),
                 Integer.getInteger("com.sun.management.jmxremote.port", -1),
-                Feature.supported(),
+                // As the controller, a node that gives no topic ids would hide new topics from the features' groups.
+                protocolLevel(config).hasTopicIds() ? Feature.supported() : Map.of(),
                 System.currentTimeMillis(),
                 BrokerZnode.CURRENT_VERSION);
+    }
+
+    /** The highest level that this node uses as the controller. */
+    public static ProtocolLevel protocolLevel(BrokerConfig config) {
+        String[] release = MetadataVersion.fromVersionString(config.interBrokerProtocolVersion())
+                .shortVersion()
+                .split("\\.", -1);
+        return ProtocolLevel.of(Integer.parseInt(release[0]), Integer.parseInt(release[1]));
     }
 
     /** @param boundPort as for {@link #registration} */

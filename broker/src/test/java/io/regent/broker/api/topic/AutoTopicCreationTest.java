@@ -135,6 +135,24 @@ class AutoTopicCreationTest {
     }
 
     @Test
+    void aRefusedInternalTopicIsAProblemUntilClientsGiveUpOrBrokersArrive() {
+        announceBrokers(1);
+        BrokerShortage shortage = new BrokerShortage(specs.config(), metadata, Duration.ZERO);
+        shortage.refused("orders", "");
+        shortage.refused("__transaction_state", "");
+
+        assertThat(shortage.problems(System.nanoTime()))
+                .singleElement()
+                .asString()
+                .contains("__transaction_state");
+        assertThat(shortage.problems(System.nanoTime() + BrokerShortage.PROBLEM_LASTS.toNanos()))
+                .isEmpty();
+        announceBrokers(3);
+        assertThat(shortage.problems(System.nanoTime())).isEmpty();
+        assertThat(shortage.warnings()).isEmpty();
+    }
+
+    @Test
     void aShortageIsNotLoggedWhileBrokersStart() {
         BrokerShortage shortage = new BrokerShortage(specs.config(), metadata, Duration.ofMinutes(10));
         try (CapturedLog log = new CapturedLog("io.regent.broker.api.topic", Level.WARN)) {

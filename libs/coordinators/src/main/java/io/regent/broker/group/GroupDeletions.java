@@ -129,8 +129,8 @@ final class GroupDeletions {
     }
 
     /**
-     * The tombstones of all records of a modern group without members, but not of its offsets. The state machine needs
-     * the tombstone of the group itself last.
+     * The tombstones of all records of a modern group, but not of its offsets. The state machine needs the tombstone of
+     * the group itself last.
      */
     List<CoordinatorRecord> ofModernRecords(String group, boolean isStreams) {
         List<CoordinatorRecord> last = isStreams

@@ -1,109 +1,126 @@
 package io.regent.broker.group;
 
-import com.google.common.collect.HashBasedTable;
-import com.google.common.collect.Table;
+import io.regent.broker.group.settings.GroupKeys;
+import io.regent.kafka4.common.errors.ApiException;
+import io.regent.kafka4.common.errors.CoordinatorLoadInProgressException;
 import io.regent.kafka4.common.errors.GroupMaxSizeReachedException;
 import io.regent.kafka4.common.protocol.ApiMessage;
-import io.regent.kafka4.common.protocol.ObjectSerializationCache;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Estimates the heap of one partition's modern groups by their live records, and refuses growth beyond a budget. Used
- * by the partition's events only.
+ * Accounts for the live records of one partition's modern groups, and refuses growth beyond the {@link GroupBudget}.
+ * Used by the partition's events only.
  */
 final class GroupMemory {
-    /** The fixed cost of a record in objects and map entries. */
-    private static final int BYTES_PER_RECORD = 400;
+    private static final class Account {
+        final Map<ApiMessage, Long> bytes = new HashMap<>();
 
-    /**
-     * The bytes of heap per byte of a record. A partition takes four bytes in a record, but a hash table's entry in
-     * memory.
-     */
-    private static final int EXPANSION = 16;
+        /** The size of the members, their subscriptions and the topology, without assignments. */
+        long chosenBytes;
 
-    private static final int SHARE_OF_HEAP = 4;
+        /** The highest {@link #chosenBytes} that was loaded, or for which the budget had room. */
+        long grantedBytes;
 
-    /** The memory limit that all partitions of a broker share, and how much of it is used. */
-    record Budget(long maxBytes, AtomicLong usedBytes) {
-        static Budget ofHeap() {
-            return new Budget(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP, new AtomicLong());
+        long growth(Stream<CoordinatorRecord> changes) {
+            return changes.mapToLong(change -> RecordHeap.bytesOf(change) - bytes.getOrDefault(change.key(), 0L))
+                    .sum();
         }
     }
 
-    private final Budget budget;
-    private final Table<String, ApiMessage, Long> bytes = HashBasedTable.create();
+    private final GroupBudget budget;
+    private final Map<String, Account> accounts = new HashMap<>();
+    private long inheritedBytes;
 
-    GroupMemory(Budget budget) {
+    GroupMemory(GroupBudget budget) {
         this.budget = budget;
     }
 
     /** Whether the log has live records of a modern group with this id. */
     boolean isModern(String group) {
-        return bytes.containsRow(group);
+        return accounts.containsKey(group);
     }
 
-    /** The keys of the live records of a modern group. */
+    /** The keys of a modern group's live records. Members follow their assignments, as their tombstones must. */
     List<ApiMessage> keysOf(String group) {
-        return List.copyOf(bytes.row(group).keySet());
+        return accounts.getOrDefault(group, new Account()).bytes.keySet().stream()
+                .sorted(Comparator.comparing(key -> GroupRecords.isChosenByClient(CoordinatorRecord.tombstone(key))))
+                .toList();
     }
 
     /**
-     * Members that have joined must be able to rebalance and leave, so only what a client adds is refused.
-     *
-     * @throws GroupMaxSizeReachedException if these changes add a member or enlarge a subscription, and exceed the
-     *     budget
+     * The error for a group's changes that do not fit. Members that have joined must be able to rebalance and leave, so
+     * only what a client adds is refused. The client of an existing group gets an error that it retries, since it may
+     * replace a member whose session has yet to end.
      */
-    void requireRoom(List<CoordinatorRecord> changes) {
+    Optional<ApiException> refusalOf(String group, List<CoordinatorRecord> changes) {
         // Count only the last record of each key: a returning static member's record is written twice.
         Map<ApiMessage, CoordinatorRecord> last = new HashMap<>();
         changes.forEach(change -> last.put(change.key(), change));
-        boolean clientAdds = last.values().stream()
-                        .filter(GroupRecords::isChosenByClient)
-                        .mapToLong(this::growth)
-                        .sum()
-                > 0;
-        if (clientAdds
-                && budget.usedBytes().get()
-                                + last.values().stream().mapToLong(this::growth).sum()
-                        > budget.maxBytes()) {
-            throw new GroupMaxSizeReachedException("The consumer and streams groups of this broker have reached their "
-                    + budget.maxBytes() + " bytes of memory. Delete unused groups, or give the broker a larger heap.");
+        boolean wasClassic = last.remove(new GroupMetadataKey().setGroup(group)) != null;
+        Account account = accounts.getOrDefault(group, new Account());
+        long added = account.growth(last.values().stream().filter(GroupRecords::isChosenByClient));
+        if (added <= 0) {
+            return Optional.empty();
         }
+        long growth = account.growth(last.values().stream());
+        boolean exists = wasClassic || isModern(group);
+        if (budget.hasRoom(growth)
+                || (exists && budget.tolerates(growth, account.chosenBytes + added - account.grantedBytes))) {
+            return Optional.empty();
+        }
+        budget.refusals().incrementAndGet();
+        String reason = "The consumer and streams groups of this broker would exceed their " + budget.maxBytes()
+                + " bytes of memory. Delete unused groups, or raise " + GroupKeys.MAX_BYTES + " and the heap.";
+        return Optional.of(
+                exists ? new CoordinatorLoadInProgressException(reason) : new GroupMaxSizeReachedException(reason));
     }
 
-    /** Accounts for a record. Must be called for every record that is loaded or appended. */
+    /** Must be called for every record that is loaded. */
+    void inherit(CoordinatorRecord stored) {
+        long bytes = RecordHeap.bytesOf(stored);
+        inheritedBytes += bytes;
+        budget.inheritedBytes().addAndGet(bytes);
+        account(stored, true);
+    }
+
+    /** Must be called for every record that is appended. */
     void add(CoordinatorRecord change) {
+        account(change, false);
+    }
+
+    private void account(CoordinatorRecord change, boolean isInherited) {
         GroupRecords.modernGroupOf(change).ifPresent(group -> {
-            long after = bytesOf(change);
-            Long before = after == 0 ? bytes.remove(group, change.key()) : bytes.put(group, change.key(), after);
-            budget.usedBytes().addAndGet(after - Objects.requireNonNullElse(before, 0L));
+            Account account = accounts.computeIfAbsent(group, first -> new Account());
+            long after = RecordHeap.bytesOf(change);
+            Long before = after == 0 ? account.bytes.remove(change.key()) : account.bytes.put(change.key(), after);
+            long growth = after - Objects.requireNonNullElse(before, 0L);
+            if (GroupRecords.isChosenByClient(change)) {
+                account.chosenBytes += growth;
+            }
+            if (isInherited || budget.hasRoom(growth)) {
+                account.grantedBytes = Math.max(account.grantedBytes, account.chosenBytes);
+            }
+            budget.usedBytes().addAndGet(growth);
+            if (account.bytes.isEmpty()) {
+                accounts.remove(group);
+            }
         });
     }
 
     void release() {
-        bytes.values().forEach(each -> budget.usedBytes().addAndGet(-each));
-        bytes.clear();
-    }
-
-    private long growth(CoordinatorRecord change) {
-        return GroupRecords.modernGroupOf(change)
-                .map(group -> bytesOf(change) - Objects.requireNonNullElse(bytes.get(group, change.key()), 0L))
-                .orElse(0L);
-    }
-
-    private static long bytesOf(CoordinatorRecord change) {
-        if (change.value() == null) {
-            return 0;
-        }
-        ObjectSerializationCache cache = new ObjectSerializationCache();
-        return BYTES_PER_RECORD
-                + change.key().size(cache, (short) 0)
-                + (long) EXPANSION
-                        * change.value().message().size(cache, change.value().version());
+        accounts.values().stream()
+                .flatMap(account -> account.bytes.values().stream())
+                .forEach(bytes -> budget.usedBytes().addAndGet(-bytes));
+        accounts.clear();
+        budget.inheritedBytes().addAndGet(-inheritedBytes);
+        inheritedBytes = 0;
     }
 }

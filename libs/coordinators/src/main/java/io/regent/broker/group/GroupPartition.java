@@ -82,7 +82,7 @@ final class GroupPartition {
             GroupSettings settings,
             GroupContext context,
             GroupTopics topics,
-            GroupMemory.Budget budget,
+            GroupBudget budget,
             ExecutorService background) {}
 
     private final TopicPartition id;
@@ -243,7 +243,8 @@ final class GroupPartition {
         }
     }
 
-    private boolean hasTopics() {
+    /** Whether the partition may have modern groups. */
+    boolean hasTopics() {
         return topics instanceof TopicsImage;
     }
 

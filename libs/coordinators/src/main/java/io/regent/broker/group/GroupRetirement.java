@@ -1,15 +1,7 @@
 package io.regent.broker.group;
 
-import io.regent.kafka4.common.message.ListGroupsResponseData.ListedGroup;
-import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
-import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
-import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
-import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
-import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
-import io.regent.kafka4.server.common.ApiMessageAndVersion;
 import io.regent.metadata.Feature;
 import io.regent.metadata.RetirementReport;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,12 +25,6 @@ public final class GroupRetirement {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRetirement.class);
 
     private static final String EMPTY = "Empty";
-
-    /** The newest version of a classic group's record that every supported Kafka reads. */
-    private static final short CLASSIC_VERSION = 3;
-
-    /** The most groups of a partition that one step converts, so that other requests are served between the steps. */
-    private static final int MAX_GROUPS_PER_STEP = 500;
 
     private final int featuresVersion;
     private final List<String> types;
@@ -80,7 +64,7 @@ public final class GroupRetirement {
         Map<GroupPartition, Integer> epochs = led.get();
         retiredAt.keySet().retainAll(epochs.keySet());
         Queue<String> withMembers = new ConcurrentLinkedQueue<>();
-        return all(epochs.keySet().stream()
+        return GroupConversion.all(epochs.keySet().stream()
                         .filter(partition -> !retiredAt.containsKey(partition))
                         .map(partition -> retire(partition, withMembers).exceptionally(failure -> {
                             LOG.debug("Cannot convert the groups of {} yet", partition.id(), failure);
@@ -98,20 +82,16 @@ public final class GroupRetirement {
     }
 
     private CompletableFuture<Void> retire(GroupPartition partition, Queue<String> withMembers) {
-        return partition
-                .read(shard -> shard.listGroups(List.of(), types, GroupPartition.LATEST))
-                .thenCompose(groups -> {
-                    if (groups.isEmpty()) {
-                        logs.leaderLog(partition.id()).ifPresent(log -> retiredAt.put(partition, log.logEndOffset()));
-                    }
-                    groups.stream()
-                            .filter(group -> !EMPTY.equals(group.groupState()))
-                            .forEach(group -> withMembers.add(group.groupId()));
-                    return all(groups.stream()
-                            .limit(withMembers.isEmpty() ? MAX_GROUPS_PER_STEP : 0)
-                            .map(group -> partition.change(
-                                    group.groupId(), shard -> toClassic(shard, partition.deletions(), group))));
-                });
+        GroupConversion conversion = new GroupConversion(partition, time);
+        return conversion.list(types).thenCompose(groups -> {
+            if (groups.isEmpty()) {
+                logs.leaderLog(partition.id()).ifPresent(log -> retiredAt.put(partition, log.logEndOffset()));
+            }
+            groups.stream()
+                    .filter(group -> !EMPTY.equals(group.groupState()))
+                    .forEach(group -> withMembers.add(group.groupId()));
+            return conversion.convert(withMembers.isEmpty() ? groups : List.of(), EMPTY::equals);
+        });
     }
 
     private boolean isReplicated(GroupPartition partition) {
@@ -121,46 +101,5 @@ public final class GroupRetirement {
                         .filter(log -> log.highWatermark() >= end)
                         .isPresent()
                 && !partition.hasResigned();
-    }
-
-    /**
-     * The group is looked up again, since a classic member may have converted it, or the disabling may have been
-     * cancelled.
-     */
-    private CoordinatorResult<Void, CoordinatorRecord> toClassic(
-            GroupCoordinatorShard shard, GroupDeletions deletions, ListedGroup group) {
-        String id = group.groupId();
-        boolean isStreams = group.groupType().equals(Feature.STREAMS.groupType());
-        String state = isStreams
-                ? shard.streamsGroupDescribe(List.of(id), GroupPartition.LATEST)
-                        .describedGroups()
-                        .getFirst()
-                        .groupState()
-                : shard.consumerGroupDescribe(List.of(id), GroupPartition.LATEST)
-                        .getFirst()
-                        .groupState();
-        List<CoordinatorRecord> records = new ArrayList<>();
-        if (EMPTY.equals(state)) {
-            records.addAll(deletions.ofModernRecords(id, isStreams));
-            records.add(emptyClassicGroup(id));
-        }
-        return new CoordinatorResult<>(records);
-    }
-
-    /**
-     * The group gets a protocol type, so that the retention of the offsets counts from now and not from their commits.
-     */
-    private CoordinatorRecord emptyClassicGroup(String id) {
-        GroupMetadataValue value = new GroupMetadataValue()
-                .setProtocolType(ConsumerProtocol.PROTOCOL_TYPE)
-                .setProtocol(null)
-                .setLeader(null)
-                .setCurrentStateTimestamp(time.milliseconds());
-        return CoordinatorRecord.record(
-                new GroupMetadataKey().setGroup(id), new ApiMessageAndVersion(value, CLASSIC_VERSION));
-    }
-
-    private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> futures) {
-        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
     }
 }

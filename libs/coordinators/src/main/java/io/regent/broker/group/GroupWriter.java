@@ -3,6 +3,8 @@ package io.regent.broker.group;
 import io.regent.broker.group.convert.GroupErrors;
 import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.log.PartitionLog;
+import io.regent.common.AttemptLimit;
+import io.regent.common.Printable;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordHelpers;
@@ -14,15 +16,17 @@ import io.regent.kafka4.timeline.SnapshotRegistry;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.ControlRecordType;
@@ -53,6 +57,9 @@ final class GroupWriter {
 
     private static final short ACKS_ALL = -1;
 
+    /** Clients repeat a refused request, so a partition logs only one refusal in this time. */
+    static final long REFUSAL_LOG_INTERVAL_MS = 10_000;
+
     private final TopicPartition id;
     private final GroupPartition.Environment environment;
     private final GroupEvents events;
@@ -71,6 +78,7 @@ final class GroupWriter {
 
     private final OpenTransactions openTransactions = new OpenTransactions();
     private final GroupMemory memory;
+    private final AttemptLimit loggedRefusals = new AttemptLimit(1, REFUSAL_LOG_INTERVAL_MS);
     private final GroupDeletions deletions;
     private final Runnable highWatermarkListener = this::onHighWatermarkRaised;
     private final AtomicBoolean highWatermarkEventQueued = new AtomicBoolean();
@@ -129,7 +137,7 @@ final class GroupWriter {
         stored.groups().forEach(group -> replay(GroupCoordinatorRecordHelpers.newGroupMetadataTombstoneRecord(group)));
         stored.records().forEach(change -> {
             replay(change);
-            memory.add(change);
+            memory.inherit(change);
         });
         environment.partitions().addListener(id, highWatermarkListener);
         if (!stored.unreplicated().isEmpty()) {
@@ -242,20 +250,38 @@ final class GroupWriter {
             CoordinatorResult<T, CoordinatorRecord> result = operation.get();
             List<CoordinatorRecord> changes = result.records();
             if (result.isAtomic() && !changes.isEmpty() && !isOfClassicGroup(result)) {
-                modern.requireRoom();
-                memory.requireRoom(changes);
-                long firstOffset = log.append(changes, ACKS_ALL);
-                changes.forEach(memory::add);
-                modern.addOfGroups(
-                        firstOffset + changes.size(),
-                        changes.stream()
-                                .flatMap(change -> GroupRecords.modernGroupOf(change).stream())
-                                .collect(Collectors.toSet()));
+                appendModern(changes);
             }
             return result;
         } catch (RuntimeException refused) {
             snapshots.revertToSnapshot(before);
             throw refused;
+        }
+    }
+
+    private void appendModern(List<CoordinatorRecord> changes) {
+        // An operation changes at most one group.
+        Optional<String> group = changes.stream()
+                .flatMap(change -> GroupRecords.modernGroupOf(change).stream())
+                .findFirst();
+        modern.requireRoom();
+        group.flatMap(name -> memory.refusalOf(name, changes)).ifPresent(full -> {
+            logRefusal(group, full.getMessage());
+            throw full;
+        });
+        try {
+            long firstOffset = log.append(changes, ACKS_ALL);
+            changes.forEach(memory::add);
+            modern.addOfGroups(firstOffset + changes.size(), group.map(Set::of).orElse(Set.of()));
+        } catch (RecordTooLargeException | RecordBatchTooLargeException tooLarge) {
+            logRefusal(group, tooLarge.getMessage() + " Raise max.message.bytes or segment.bytes of that topic.");
+            throw tooLarge;
+        }
+    }
+
+    private void logRefusal(Optional<String> group, String reason) {
+        if (loggedRefusals.tryAcquire(environment.time().hiResClockMs())) {
+            LOG.error("Refused a change of group {} in {}. {}", Printable.forLog(group.orElse("")), id, reason);
         }
     }
 

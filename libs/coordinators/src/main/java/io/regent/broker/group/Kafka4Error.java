@@ -36,7 +36,7 @@ record Kafka4Error(short code, String message) {
         }
         var original = org.apache.kafka.common.requests.ApiError.fromThrowable(cause);
         var reported = GroupErrors.of(api.requestName(), cause);
-        return switch (reported) {
+        return switch (original.error()) {
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE ->
                 new Kafka4Error(
                         Errors.UNKNOWN_SERVER_ERROR.code(),

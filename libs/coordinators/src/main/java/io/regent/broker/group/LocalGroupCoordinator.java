@@ -66,6 +66,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
     private final OffsetsTopic logs;
     private final StandbyLogs standby;
     private final TakeoverWaits waits = new TakeoverWaits();
+    private final OrphanedGroups orphans = new OrphanedGroups(this::partitions, Time.SYSTEM);
     private final GroupCoordinatorConfig config;
     private final GroupRequests requests;
     private final GroupMetrics groupMetrics;
@@ -131,7 +132,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
                 settings,
                 context,
                 new GroupTopics(context),
-                GroupMemory.Budget.ofHeap(),
+                newBudget(config.getLong(GroupKeys.MAX_BYTES), groupMetrics),
                 background);
         context.addListener(() -> partitions().forEach(GroupPartition::topicsChanged));
     }
@@ -156,6 +157,14 @@ public final class LocalGroupCoordinator implements AutoCloseable {
             metrics.recordIdleSince(startMs, threads);
             return event;
         }
+    }
+
+    private static GroupBudget newBudget(long configuredBytes, GroupMetrics metrics) {
+        GroupBudget budget = GroupBudget.of(configuredBytes);
+        metrics.addMemoryGauge("MaxBytes", budget::maxBytes);
+        metrics.addMemoryGauge("UsedBytes", budget.usedBytes()::get);
+        metrics.addMemoryGauge("Refusals", budget.refusals()::get);
+        return budget;
     }
 
     private static int threads(AbstractConfig config) {
@@ -237,6 +246,10 @@ public final class LocalGroupCoordinator implements AutoCloseable {
                 Time.SYSTEM);
     }
 
+    public OrphanedGroups orphans() {
+        return orphans;
+    }
+
     Collection<GroupPartition> partitions() {
         return led.values().stream().map(LedPartition::groups).toList();
     }
@@ -290,6 +303,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
     private void load(TopicPartition partition, int leaderEpoch, int failures) {
         waits.elected(partition.partition());
         GroupPartition groups = new GroupPartition(partition, leaderEpoch, environment);
+        groups.afterLoad(() -> orphans.loaded(groups));
         groups.afterLoad(() -> waits.loadEnded(partition.partition()));
         LedPartition before = led.put(partition.partition(), new LedPartition(leaderEpoch, failures, groups));
         if (before != null) {

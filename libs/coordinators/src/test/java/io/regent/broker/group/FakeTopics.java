@@ -4,13 +4,14 @@ import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import io.regent.broker.group.convert.TopicSnapshot;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.authorizer.Authorizer;
 
-/** The context of a starting broker that waits for the cluster's only topic. */
+/** The context of a starting broker that waits for the cluster's topics. */
 final class FakeTopics implements GroupContext {
 
     private record OneTopic(String name, Uuid id, int partitionCount) implements TopicSnapshot.Topic {
@@ -20,26 +21,27 @@ final class FakeTopics implements GroupContext {
         }
     }
 
-    private record Snapshot(Optional<Topic> only, Map<Integer, Optional<String>> racks) implements TopicSnapshot {
+    private record Snapshot(
+            Map<String, Topic> byName, Map<Uuid, String> namesById, Map<Integer, Optional<String>> racks)
+            implements TopicSnapshot {
         @Override
         public Optional<Topic> topic(String name) {
-            return only.filter(topic -> topic.name().equals(name));
-        }
-
-        @Override
-        public Map<Uuid, String> namesById() {
-            return only.map(topic -> Map.of(topic.id(), topic.name())).orElse(Map.of());
+            return Optional.ofNullable(byName.get(name));
         }
     }
 
     private final List<Runnable> listeners = new ArrayList<>();
-    private volatile Snapshot current = new Snapshot(Optional.empty(), Map.of());
+    private volatile Snapshot current = new Snapshot(Map.of(), Map.of(), Map.of());
 
     /** Each partition is on brokers 1 and 2, and each broker is in a rack of its own. */
     void announce(String name, Uuid id, int partitions, int... live) {
-        current = new Snapshot(
-                Optional.of(new OneTopic(name, id, partitions)),
-                Maps.toMap(Ints.asList(live), broker -> Optional.of("rack-" + broker)));
+        announce(Map.of(id, name), partitions, live);
+    }
+
+    void announce(Map<Uuid, String> names, int partitions, int... live) {
+        Map<String, TopicSnapshot.Topic> byName = new HashMap<>();
+        names.forEach((id, name) -> byName.put(name, new OneTopic(name, id, partitions)));
+        current = new Snapshot(byName, names, Maps.toMap(Ints.asList(live), broker -> Optional.of("rack-" + broker)));
         listeners.forEach(Runnable::run);
     }
 
@@ -60,7 +62,7 @@ final class FakeTopics implements GroupContext {
 
     @Override
     public boolean awaitsTopics() {
-        return current.only().isEmpty();
+        return current.byName().isEmpty();
     }
 
     @Override

@@ -69,7 +69,9 @@ final class LoggedPartitions implements OffsetsTopic, AutoCloseable {
                 "log.dirs", dir.toString()));
         properties.putAll(GroupKeys.NEWER_DEFAULTS);
         properties.putAll(more);
-        return new AbstractConfig(GroupKeys.define(new ConfigDef(AbstractKafkaConfig.CONFIG_DEF)), properties, false);
+        ConfigDef keys = GroupKeys.define(new ConfigDef(AbstractKafkaConfig.CONFIG_DEF))
+                .define(GroupKeys.MAX_BYTES, ConfigDef.Type.LONG, 1_000_000L, ConfigDef.Importance.LOW, "");
+        return new AbstractConfig(keys, properties, false);
     }
 
     void lead(TopicPartition partition, int leaderEpoch) {

@@ -5,10 +5,16 @@ import static io.regent.broker.group.SteppedGroups.TOPIC;
 import static io.regent.broker.group.SteppedGroups.now;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.common.collect.Lists;
 import io.regent.broker.group.convert.GroupErrors;
 import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.log.LogScan;
+import io.regent.broker.protocol.Kafka4Api;
 import io.regent.kafka4.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatResponseData;
@@ -32,6 +38,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -41,12 +48,15 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** How the runtime writes, replicates and loads groups of the consumer protocol. */
 class ModernGroupsTest {
     private static final String GROUP = "g";
     private static final Uuid TOPIC_ID = new Uuid(7, 7);
     private static final int SESSION_TIMEOUT_MS = 45_000;
+    private static final int CLASSIC_SESSION_MS = 30_000;
+    private static final int INITIAL_DELAY_MS = 3_000;
     private static final int LEAVE_EPOCH = -1;
 
     @TempDir
@@ -370,14 +380,165 @@ class ModernGroupsTest {
     }
 
     @Test
-    void aFullBudgetRefusesNewMembersAndLetsOthersLeave() {
+    void aFullBudgetRefusesNewGroupsAndLetsMembersLeave() {
         join(GROUP, "a");
         groups.budget.usedBytes().addAndGet(groups.budget.maxBytes());
 
-        assertThat(errorOf(heartbeat(joining(GROUP, "b")))).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+        assertThat(errorOf(heartbeat(joining("new", "b")))).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
         replicated(heartbeat(of(GROUP, "a", LEAVE_EPOCH)));
         assertThat(groups.deleteGroup(GROUP)).isEqualTo(Errors.NONE);
         assertThat(groups.budget.usedBytes()).hasValue(groups.budget.maxBytes());
+    }
+
+    @Test
+    void allMembersOfInheritedGroupsRestartFarAboveTheBudget() throws Exception {
+        List<String> members = IntStream.range(0, 40).mapToObj(n -> "m" + n).toList();
+        members.forEach(member -> join(GROUP, member));
+        join("resting", "a");
+        replicated(heartbeat(of("resting", "a", LEAVE_EPOCH)));
+        List<CoordinatorRecord> inherited = log();
+        restartWith(Map.of(GroupKeys.MAX_BYTES, "10000"));
+        groups.write(inherited.toArray(CoordinatorRecord[]::new));
+        groups.reload();
+        assertThat(groups.budget.usedBytes()).hasValueGreaterThan(40_000);
+
+        join("resting", "b");
+        members.forEach(member -> replicated(heartbeat(of(GROUP, member, LEAVE_EPOCH))));
+        members.forEach(member -> join(GROUP, member.replace('m', 'n')));
+
+        assertThat(describe().members()).hasSameSizeAs(members);
+        groups.resign();
+        assertThat(groups.budget.usedBytes()).hasValue(0);
+        assertThat(groups.budget.inheritedBytes()).hasValue(0);
+    }
+
+    @Test
+    void aGroupThatOutgrowsTheBudgetWaitsForOldSessionsAndLocksNoOtherOut() throws Exception {
+        restartWith(Map.of(GroupKeys.MAX_BYTES, "30000"));
+        join("other", "a");
+        replicated(groups.sync("upgraded", now(groups.join("upgraded", "classic"))));
+        var joins = IntStream.range(0, 40)
+                .mapToObj(n -> heartbeat(joining(GROUP, "m" + n)))
+                .toList();
+        assertThat(errorOf(joins.getLast())).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+
+        assertThat(join("other", "b").memberEpoch()).isPositive();
+        assertThat(join("upgraded", "b").memberEpoch()).isPositive();
+        groups.expire(SESSION_TIMEOUT_MS);
+        assertThat(join(GROUP, "m39").memberEpoch()).isPositive();
+    }
+
+    @Test
+    void theMarginsOfExistingGroupsEndAtACeiling() {
+        join(GROUP, "a");
+        groups.budget.usedBytes().addAndGet(groups.budget.maxBytes() * 3 / 2);
+        assertThat(errorOf(heartbeat(joining(GROUP, "b")))).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    }
+
+    @Test
+    void refusalsForMemoryAreCountedAndLoggedOnceInAnInterval() {
+        groups.budget.usedBytes().addAndGet(groups.budget.maxBytes());
+        List<String> lines = loggedDuring(() -> {
+            assertThat(heartbeat(joining("first", "a"))).isCompletedExceptionally();
+            assertThat(heartbeat(joining("second", "a"))).isCompletedExceptionally();
+            groups.time.sleep(GroupWriter.REFUSAL_LOG_INTERVAL_MS);
+            assertThat(heartbeat(joining("third", "a"))).isCompletedExceptionally();
+        });
+        assertThat(lines).hasSize(2).last().asString().contains("third", GroupKeys.MAX_BYTES);
+        assertThat(groups.budget.refusals()).hasValue(3);
+    }
+
+    @Test
+    void anOversizedBatchIsLoggedAndAClassicMemberGetsKafkasError() throws Exception {
+        groups.close();
+        groups = new SteppedGroups(dir.resolve("small"), Map.of("message.max.bytes", "2000"));
+        announce(2, 1, 2);
+        join(GROUP, "a");
+        String large = "x".repeat(3_000);
+
+        List<String> lines = loggedDuring(() ->
+                assertThat(now(groups.join(GROUP, large)).errorCode()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code()));
+
+        assertThat(lines).singleElement().asString().contains("Refused a change of group g", "max.message.bytes");
+        Throwable refusal = heartbeat(joining(GROUP, large)).exceptionNow();
+        assertThat(Kafka4Error.of(Kafka4Api.CONSUMER_GROUP_HEARTBEAT, refusal).message())
+                .contains("max.message.bytes");
+    }
+
+    private static List<String> loggedDuring(Runnable steps) {
+        Logger logger = (Logger) LoggerFactory.getLogger(GroupWriter.class);
+        Level before = logger.getLevel();
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(events);
+        try {
+            steps.run();
+        } finally {
+            logger.detachAppender(events);
+            logger.setLevel(before);
+        }
+        return Lists.transform(events.list, ILoggingEvent::getFormattedMessage);
+    }
+
+    @Test
+    void oldOffsetsExpireAsSoonAsTheLastMemberLeavesUnlikeThoseOfAClassicGroup() {
+        replicated(groups.commit(GROUP, 0, 7));
+        replicated(groups.commit("classic", 0, 7));
+        join(GROUP, "a");
+        groups.time.sleep(2 * SteppedGroups.RETENTION_MS);
+        groups.leave("classic", now(groups.join("classic", "b")));
+        groups.cleanUp();
+        assertThat(groups.offsets(GROUP)).hasSize(1);
+
+        replicated(heartbeat(of(GROUP, "a", LEAVE_EPOCH)));
+        groups.cleanUp();
+
+        assertThat(groups.offsets(GROUP)).isEmpty();
+        assertThat(groups.offsets("classic")).hasSize(1);
+    }
+
+    @Test
+    void groupsOfRemovedFeaturesLoseTheirMembersKeepTheirOffsetsAndWriteNothingMore() {
+        replicated(groups.commit(GROUP, 0, 7));
+        upgradeClassicGroup();
+        replicated(heartbeat(joining(GROUP, "b").setSubscribedTopicRegex("ev.*")));
+        streamsHeartbeat("app", 0);
+        OrphanedGroups orphans = new OrphanedGroups(() -> List.of(groups.partition()), groups.time);
+        Supplier<CompletableFuture<Void>> step =
+                () -> orphans.step(feature -> true, () -> CompletableFuture.completedFuture(null));
+        groups.partitions.tooFewInSync = true;
+        assertThat(step.get()).isCompletedExceptionally();
+        assertThat(orphans.mayExist()).isTrue();
+        groups.partitions.tooFewInSync = false;
+
+        assertThat(loggedDuring(() -> replicated(step.get())))
+                .as("failed replays")
+                .isEmpty();
+
+        long end = groups.log().logEndOffset();
+        IntStream.of(INITIAL_DELAY_MS, CLASSIC_SESSION_MS, SESSION_TIMEOUT_MS).forEach(groups::expire);
+        assertThat(groups.expire(GroupTimers.RETRY_BACKOFF_MS))
+                .as("failed timeouts")
+                .isZero();
+        now(step.get());
+        assertThat(orphans.mayExist()).isFalse();
+        assertThat(groups.states()).isEqualTo(Map.of(GROUP, "Empty", "app", "Empty"));
+        groups.reload();
+        assertThat(groups.log().logEndOffset()).isEqualTo(end);
+        assertThat(groups.budget.usedBytes()).hasValue(0);
+        assertThat(groups.offsets(GROUP)).isEqualTo(Map.of(0, 7L));
+    }
+
+    @Test
+    void aGroupIsNotConvertedBecauseOfAnOutdatedCopyOfTheFeatures() {
+        join(GROUP, "a");
+        CompletableFuture<Void> refreshed = new CompletableFuture<>();
+        var step = new OrphanedGroups(() -> List.of(groups.partition()), groups.time)
+                .step(feature -> !refreshed.isDone(), () -> refreshed);
+        refreshed.complete(null);
+        now(step);
+        assertThat(describe().members()).hasSize(1);
     }
 
     @Test

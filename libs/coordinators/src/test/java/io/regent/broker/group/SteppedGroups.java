@@ -9,6 +9,7 @@ import io.regent.broker.group.convert.GroupErrors;
 import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.group.metrics.GroupMetrics;
 import io.regent.broker.group.metrics.RuntimeMetrics;
+import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.PartitionLog;
@@ -41,7 +42,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -75,7 +75,7 @@ public final class SteppedGroups implements AutoCloseable {
     public final Metrics metrics = new Metrics(time);
     final LoggedPartitions partitions;
     final FakeTopics topics = new FakeTopics();
-    final GroupMemory.Budget budget = new GroupMemory.Budget(1_000_000, new AtomicLong());
+    final GroupBudget budget;
     private final Deque<CoordinatorEvent> events = new ArrayDeque<>();
     private final List<TimerTask> timeouts = new ArrayList<>();
     final GroupPartition.Environment environment;
@@ -103,6 +103,7 @@ public final class SteppedGroups implements AutoCloseable {
                 "0"));
         settings.putAll(brokerSettings);
         GroupSettings groupSettings = LoggedPartitions.settings(dir, COMMIT_TIMEOUT_MS, settings);
+        budget = GroupBudget.of(groupSettings.broker().getLong(GroupKeys.MAX_BYTES));
         environment = new GroupPartition.Environment(
                 groupSettings.runtime(),
                 groupSettings.broker().getShort("offsets.commit.required.acks"),
@@ -184,6 +185,11 @@ public final class SteppedGroups implements AutoCloseable {
             events.poll().run();
         }
         eventsWait = false;
+    }
+
+    /** Releases what cancelled timeouts refer to, as a real timer does. No earlier timeout can expire afterwards. */
+    void forgetTimeouts() {
+        timeouts.clear();
     }
 
     void cleanUp() {

@@ -22,7 +22,7 @@ final class MemberChecks {
     private MemberChecks() {}
 
     static List<Finding> of(Observation seen) {
-        return Stream.of(registeredId(seen), assignedId(seen), racks(seen), features(seen))
+        return Stream.of(registeredId(seen), assignedId(seen), racks(seen), features(seen), topicIds(seen))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -107,6 +107,14 @@ final class MemberChecks {
                         .filter(id -> id >= 0 && !hasRack.get(id))
                         .toList(),
                 "Set " + RACK + " on all brokers, or on none."));
+    }
+
+    private static Optional<Finding> topicIds(Observation seen) {
+        return seen.image()
+                .flatMap(image -> image.features().content())
+                .flatMap(features -> features.conflictWith(BrokerIdentity.protocolLevel(seen.config())))
+                .map(reason -> Findings.of(
+                        "protocol-too-old", Level.ERROR, Findings.sentence(reason), "Raise or remove that key."));
     }
 
     private static Optional<Finding> features(Observation seen) {

@@ -2,6 +2,7 @@ package io.regent.admin.health;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.Background;
 import io.regent.admin.connect.ClusterClient;
@@ -28,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.MetadataResponse;
@@ -146,9 +146,10 @@ public record ClusterHealth(
     }
 
     public List<String> warnings() {
-        return Stream.concat(
+        return Streams.concat(
                         disks.stream().filter(disk -> !disk.isProblem()).map(DiskFailure::clause),
-                        partitions.warnings().stream())
+                        partitions.warnings().stream(),
+                        reports.warnings().stream())
                 .toList();
     }
 
@@ -166,7 +167,11 @@ public record ClusterHealth(
         problems.addAll(partitions.problems());
         problems.addAll(reports.stalls());
         // A leader's own reasons are mostly consequences of the problems above.
-        return problems.isEmpty() ? reports.ofPartitions() : problems;
+        if (problems.isEmpty()) {
+            problems.addAll(reports.ofPartitions());
+        }
+        problems.addAll(reports.problems());
+        return problems;
     }
 
     public String summary() {

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.utils.Utils;
@@ -48,12 +49,27 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
         return obstacles(false);
     }
 
+    List<String> problems() {
+        return clauses(HealthReport::problems);
+    }
+
+    /** A broker that no client has asked only warns of what another reports as a problem. */
+    List<String> warnings() {
+        List<String> problems = problems();
+        return clauses(HealthReport::warnings).stream()
+                .filter(clause -> !problems.contains(clause))
+                .toList();
+    }
+
     private List<String> obstacles(boolean stalled) {
+        return clauses(report -> report.stalled() == stalled ? report.obstacles() : List.of());
+    }
+
+    private List<String> clauses(Function<HealthReport, List<String>> kind) {
         return pending.stream()
-                .map(CompletableFuture::join)
-                .filter(report -> report.stalled() == stalled)
-                .flatMap(report -> report.obstacles().stream())
+                .flatMap(report -> kind.apply(report.join()).stream())
                 .map(Printable::of)
+                .distinct()
                 .toList();
     }
 }

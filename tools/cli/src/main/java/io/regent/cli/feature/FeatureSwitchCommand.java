@@ -1,5 +1,6 @@
 package io.regent.cli.feature;
 
+import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.cli.client.ClientOptions;
@@ -7,6 +8,7 @@ import io.regent.cli.client.Outcomes;
 import io.regent.cli.client.RequestTimeout;
 import io.regent.cli.common.DryRunOption;
 import io.regent.metadata.Feature;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +39,7 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
         }
 
         @Override
-        String consequence(Set<String> otherEnabled) {
+        String consequence(Set<String> named, Set<String> enabled) {
             return "Apache Kafka and older versions of Regent cannot join the cluster while a feature is enabled.";
         }
     }
@@ -55,12 +57,21 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
         }
 
         @Override
-        String consequence(Set<String> otherEnabled) {
-            return "All offsets are kept. "
-                    + (otherEnabled.isEmpty()
-                            ? Feature.WAY_BACK
-                            : "Apache Kafka cannot return until you also disable " + String.join(", ", otherEnabled)
-                                    + ".");
+        String consequence(Set<String> named, Set<String> enabled) {
+            List<String> sentences = new ArrayList<>(List.of("All offsets are kept."));
+            Set<String> alreadyOff = Sets.difference(named, enabled);
+            if (!alreadyOff.isEmpty()) {
+                sentences.add(
+                        "This command converted no groups of what was already off: " + String.join(", ", alreadyOff)
+                                + ". If an older controller has removed a feature, see docs/reference/features.md.");
+            }
+            Set<String> others = Sets.difference(enabled, named);
+            if (!others.isEmpty()) {
+                sentences.add("Apache Kafka cannot return until you also disable " + String.join(", ", others) + ".");
+            } else if (!enabled.isEmpty()) {
+                sentences.add(Feature.WAY_BACK);
+            }
+            return String.join(" ", sentences);
         }
     }
 
@@ -84,16 +95,15 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
         this.level = level;
     }
 
-    /** What the change means for other brokers, given the enabled features that the command does not name. */
-    abstract String consequence(Set<String> otherEnabled);
+    /** What the change means for other brokers, given the features that were enabled before it. */
+    abstract String consequence(Set<String> named, Set<String> enabled);
 
     @Override
     public Integer call() {
         Map<String, FeatureUpdate> updates = updates();
         try (ClusterClient cluster = options.connect(timeout.get())) {
-            Set<String> otherEnabled = new TreeSet<>(
+            Set<String> enabled = new TreeSet<>(
                     FeatureListCommand.read(cluster).finalizedFeatures().keySet());
-            otherEnabled.removeAll(updates.keySet());
             Map<String, KafkaFuture<Void>> results = cluster.admin()
                     .updateFeatures(updates, new UpdateFeaturesOptions().validateOnly(dryRun.isGiven()))
                     .values();
@@ -111,7 +121,8 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
                     outcomes.fail(name, e.getMessage() + hint(cluster, e));
                 }
             }
-            outcomes.concludeIfSuccessful(dryRun.isGiven() ? DryRunOption.HINT : consequence(otherEnabled));
+            outcomes.concludeIfSuccessful(
+                    dryRun.isGiven() ? DryRunOption.HINT : consequence(updates.keySet(), enabled));
             return outcomes.print(options);
         }
     }

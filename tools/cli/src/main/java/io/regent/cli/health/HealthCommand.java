@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         description = {
             "Check a cluster, and exit with 0 if it is healthy.",
             "Exits with 1 if a broker is down or unreachable, a log directory with replicas has failed, a disk has stalled, there is no controller, a partition has no leader, is below"
-                    + " min.insync.replicas or takes no writes for another reason that a broker reports, or a local cluster's ZooKeeper does not respond. Under-replicated partitions are only a warning."
+                    + " min.insync.replicas or takes no writes for another reason that a broker reports, a needed internal topic cannot be created, a node lacks an enabled feature, or a local cluster's ZooKeeper does not respond. Under-replicated partitions are only a warning."
         })
 public final class HealthCommand implements Callable<Integer> {
     /** One wait for the first broker, and one for all others. */

@@ -112,6 +112,18 @@ class CheckTest {
     }
 
     @Test
+    void aFeatureThatThisNodesProtocolCannotServeIsAnError() throws Exception {
+        cluster.createRoots();
+        cluster.write(
+                FeatureZnode.PATH,
+                "{\"version\":1,\"status\":1,\"features\":{\"group.version\":{\"max_version_level\":1}}}");
+
+        assertThat(cluster.check("regent.node.roles=controller", "inter.broker.protocol.version=2.7")
+                        .codes())
+                .contains("ERROR protocol-too-old");
+    }
+
+    @Test
     void aLiveBrokersIdIsAnErrorUnlessThisNodeReplacesIt() throws Exception {
         int port = TestPorts.next();
         cluster.startBroker(1, "PLAINTEXT", port);

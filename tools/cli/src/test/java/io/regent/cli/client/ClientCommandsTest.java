@@ -466,5 +466,11 @@ class ClientCommandsTest {
 
         assertThat(regent.run("feature disable streams.version").exitsWith(0).out())
                 .contains("streams.version is disabled", "All offsets are kept");
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(regent.run("feature disable group.version")
+                                .exitsWith(0)
+                                .out())
+                        .contains("converted no groups of what was already off: group.version")
+                        .doesNotContain("return"));
     }
 }

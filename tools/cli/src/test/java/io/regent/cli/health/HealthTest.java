@@ -102,6 +102,22 @@ class HealthTest {
         }
     }
 
+    @Test
+    void anOffsetsTopicThatCannotBeCreatedIsAWarningUntilAGroupNeedsIt() throws Exception {
+        try (CommandCluster cluster = new CommandCluster(directory, 1)) {
+            Clients regent = Clients.of(cluster);
+            String clause = "Consumer groups do not work: __consumer_offsets cannot be created";
+            assertThat(regent.run("health").exitsWith(0).out()).contains("warning: " + clause);
+
+            var unused = cluster.admin().listConsumerGroupOffsets("readers");
+
+            awaitHealth(regent, "/problems", 1);
+            assertThat(regent.run("health").exitsWith(1).out())
+                    .contains("problem: " + clause, "offsets.topic.replication.factor is 3")
+                    .doesNotContain("warning");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"health", "health --broker-only"})
     @Timeout(30)

@@ -113,7 +113,8 @@ public record FeatureUpdates(Term term) {
                         + (broker.tag().isPresent() ? "" : "Apache Kafka or ") + "an older version of Regent"));
         controllers.stream()
                 .filter(node -> !feature.isSupportedBy(node))
-                .forEach(node -> reasons.add("controller " + node.id() + " runs an older version of Regent"));
+                .forEach(node -> reasons.add("controller " + node.id()
+                        + " runs an older version of Regent or has an inter.broker.protocol.version below 2.8"));
         // Clients that wait for the feature try again if brokers are merely offline.
         ErrorCode error = reasons.isEmpty() ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_UPDATE_VERSION;
         now.topic(OFFSETS).stream()

@@ -60,7 +60,6 @@ public final class GroupErrors {
     public static Errors ofStoring(Throwable failure) {
         return switch (Relocated.error(failure)) {
             case REQUEST_TIMED_OUT -> Errors.REBALANCE_IN_PROGRESS;
-            case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, INVALID_FETCH_SIZE -> Errors.UNKNOWN_SERVER_ERROR;
             default -> of("a write of group metadata", failure);
         };
     }
@@ -70,6 +69,7 @@ public final class GroupErrors {
             case UNKNOWN_TOPIC_OR_PARTITION, NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT ->
                 Errors.COORDINATOR_NOT_AVAILABLE;
             case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> Errors.NOT_COORDINATOR;
+            case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, INVALID_FETCH_SIZE -> Errors.UNKNOWN_SERVER_ERROR;
             default -> error;
         };
     }

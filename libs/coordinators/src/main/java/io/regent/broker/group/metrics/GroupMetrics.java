@@ -82,8 +82,17 @@ public final class GroupMetrics implements AutoCloseable {
         removals.add(() -> metrics.removeMetric(full));
     }
 
+    /** Adds a gauge of the memory budget, which Kafka does not have. To be called before the coordinator starts. */
+    public void addMemoryGauge(String name, LongSupplier value) {
+        yammerGauge("kafka.server", "GroupMemory", name, value);
+    }
+
     private void yammerGauge(String name, LongSupplier value) {
-        var full = KafkaYammerMetrics.getMetricName("kafka.coordinator.group", "GroupMetadataManager", name);
+        yammerGauge("kafka.coordinator.group", "GroupMetadataManager", name, value);
+    }
+
+    private void yammerGauge(String domain, String type, String name, LongSupplier value) {
+        var full = KafkaYammerMetrics.getMetricName(domain, type, name);
         registry.newGauge(full, new com.yammer.metrics.core.Gauge<Long>() {
             @Override
             public Long value() {

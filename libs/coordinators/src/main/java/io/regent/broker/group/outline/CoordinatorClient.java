@@ -89,7 +89,7 @@ public record CoordinatorClient(Connection broker, Predicate<TopicPartition> exi
             for (ListedGroup group : Iterables.filter(listed, each -> typeOf(each) == type)) {
                 if (type != GroupOutline.Type.CLASSIC && group.groupState().equals(EMPTY)) {
                     // Kafka keeps such a group when its protocol is switched off, but then refuses to describe it.
-                    all.add(new Described(new GroupOutline(group.groupId(), type, EMPTY, List.of()), Errors.NONE));
+                    all.add(withoutMembers(group));
                 } else {
                     ids.add(group.groupId());
                 }
@@ -103,7 +103,24 @@ public record CoordinatorClient(Connection broker, Predicate<TopicPartition> exi
                         });
             }
         }
-        return all;
+        return all.stream().map(each -> orAsListed(each, listed)).collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** While a group's protocol is switched off, the broker refuses both its members and its description. */
+    private static Described orAsListed(Described described, List<ListedGroup> listed) {
+        if (described.error() != Errors.UNSUPPORTED_VERSION) {
+            return described;
+        }
+        return listed.stream()
+                .filter(group -> group.groupId().equals(described.group().id()))
+                .map(CoordinatorClient::withoutMembers)
+                .findFirst()
+                .orElse(described);
+    }
+
+    private static Described withoutMembers(ListedGroup group) {
+        return new Described(
+                new GroupOutline(group.groupId(), typeOf(group), group.groupState(), List.of()), Errors.NONE);
     }
 
     /** Brokers that have only classic groups may list no type. */

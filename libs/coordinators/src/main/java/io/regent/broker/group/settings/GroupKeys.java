@@ -29,6 +29,9 @@ public final class GroupKeys {
     public static final String STREAMS_ASSIGNMENT_INTERVAL = STREAMS + ASSIGNMENT_INTERVAL;
     public static final String BACKGROUND_THREADS = "group.coordinator.background.threads";
 
+    /** Regent's own limit for the memory of these groups. The broker defines it with its other keys. */
+    public static final String MAX_BYTES = "regent.groups.max.bytes";
+
     /** The defaults of Kafka 4.4 that replace those in the definitions of 3.9. */
     public static final Map<String, Object> NEWER_DEFAULTS = Map.of(CONSUMER + "migration.policy", "bidirectional");
 

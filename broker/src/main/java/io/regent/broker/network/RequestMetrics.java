@@ -6,6 +6,7 @@ import io.regent.broker.metrics.MetricGroup;
 import io.regent.broker.protocol.Kafka4Api;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -17,7 +18,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 /**
  * Counts and times requests under Kafka's metric names, {@code kafka.network:type=RequestMetrics,...}.
  *
- * <p>Any thread may call it. Each metric is created with the first request of its type and version.
+ * <p>Any thread may call it. Most metrics are created with the first request of their type and version.
  */
 final class RequestMetrics implements AutoCloseable {
     private static final String RATE = "RequestsPerSec";
@@ -50,6 +51,8 @@ final class RequestMetrics implements AutoCloseable {
         for (Kafka4Api api : Kafka4Api.values()) {
             kinds[api.id()] = new Kind(api.requestName(), api.versions().maxVersion());
         }
+        // Cruise Control discards all samples of a broker that lacks one of these times.
+        List.of(kinds[ApiKeys.PRODUCE.id], consumerFetches, followerFetches).forEach(Kind::durations);
     }
 
     void registerQueueSizes(Dispatchers dispatchers, OpenConnections connections) {

@@ -46,6 +46,7 @@
     <module>it-tests/peers/kafka-2.4</module>
     <module>it-tests/peers/clients-4</module>
     <module>it-tests/peers/clients-old</module>
+    <module>it-tests/peers/authorizers</module>
     <module>it-tests</module>
   </modules>
 

@@ -24,7 +24,7 @@ import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
  * Gives a {@code TestClient} exactly the rights that the test has granted, none implied, and all other clients every
  * right.
  */
-public final class FakeAuthorizer implements Authorizer {
+public class FakeAuthorizer implements Authorizer {
     /** An operation on all resources of a type. */
     public record Right(AclOperation operation, ResourceType type) {}
 

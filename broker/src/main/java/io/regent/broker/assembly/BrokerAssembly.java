@@ -64,6 +64,7 @@ import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.Availability;
 import io.regent.broker.network.RequestServer;
 import io.regent.broker.plugin.MetricReporters;
+import io.regent.broker.plugin.PluginGuard;
 import io.regent.broker.plugin.Policies;
 import io.regent.broker.plugin.SecurityProviders;
 import io.regent.broker.plugin.YammerReporters;
@@ -448,13 +449,14 @@ public final class BrokerAssembly {
     }
 
     private void followQuotas(Member self, Configuration configuration, RequestServer server, Metrics sensors) {
+        String key = QuotaConfigs.CLIENT_QUOTA_CALLBACK_CLASS_CONFIG;
+        Optional<ClientQuotaCallback> created = PluginClasses.all(config, key, ClientQuotaCallback.class).stream()
+                .findFirst();
         Optional<ClientQuotaCallback> callback =
-                PluginClasses.all(config, QuotaConfigs.CLIENT_QUOTA_CALLBACK_CLASS_CONFIG, ClientQuotaCallback.class)
-                        .stream()
-                        .findFirst();
+                created.map(plugin -> PluginGuard.around(key, ClientQuotaCallback.class, plugin));
         callback.ifPresent(plugin -> {
             parts.push("quota callback", plugin::close);
-            if (plugin instanceof Reconfigurable reconfigurable) {
+            if (created.get() instanceof Reconfigurable reconfigurable) {
                 configuration.dynamic().addPlugin(reconfigurable);
             }
             metadata.addListener(
@@ -474,11 +476,20 @@ public final class BrokerAssembly {
         Optional<Authorizer> authorizer = Authorizers.start(
                 configuration.dynamic(),
                 Authorizers.Server.of(
-                        self.cluster().clusterId(), self.registration(), config.interBrokerListenerName()),
-                () -> SharedStores.ofAcls(config),
+                        self.cluster().clusterId(),
+                        self.registration().id(),
+                        self.registration().endpoints(),
+                        config.interBrokerListenerName()),
+                () -> SharedStores.ofAcls(config.given()),
                 storage.scheduler());
         authorizer.ifPresent(started -> server.authorizeWith(parts.keep("authorizer", started)));
         return authorizer;
+    }
+
+    private Optional<ReplicaSelector> replicaSelector() {
+        String key = ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG;
+        return PluginClasses.one(config, key, ReplicaSelector.class)
+                .map(plugin -> PluginGuard.around(key, ReplicaSelector.class, plugin));
     }
 
     private Optional<DelegationTokens> startTokens(Storage storage) {
@@ -580,8 +591,7 @@ public final class BrokerAssembly {
                         storage.scheduler(),
                         sensors,
                         storage.traffic(),
-                        PluginClasses.one(
-                                config, ReplicationConfigs.REPLICA_SELECTOR_CLASS_CONFIG, ReplicaSelector.class)),
+                        replicaSelector()),
                 new ControllerEpochGuard(
                         controller::knownEpoch, self.cluster().znodes()::controllerEpoch, epochChecks));
         PartSettings.follow(configuration.dynamic(), replicas);

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.metadata.authorizer.ClusterMetadataAuthorizer;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ZkConfigs;
@@ -52,7 +52,7 @@ public final class AuthorizerKeys {
     }
 
     /** Whether the authorizer is a class of others, which may read any key. */
-    static boolean isPlugin(AbstractConfig config) {
+    public static boolean isPlugin(AbstractConfig config) {
         return !name(config).isEmpty() && !name(config).equals(BUILT_IN);
     }
 
@@ -66,8 +66,8 @@ public final class AuthorizerKeys {
             return Optional.of(
                     CLASS_NAME + "=" + name + ": Kafka 3.0 removed it; " + BUILT_IN + " reads the same ACLs");
         }
-        if (PluginClasses.problem(CLASS_NAME, name, ClusterMetadataAuthorizer.class)
-                .isEmpty()) {
+        // Other implementations of ClusterMetadataAuthorizer may serve both modes, as Strimzi's does.
+        if (PluginClasses.problem(CLASS_NAME, name, StandardAuthorizer.class).isEmpty()) {
             return Optional.of(
                     CLASS_NAME + "=" + name + ": it gets its ACLs from KRaft; with ZooKeeper use " + BUILT_IN);
         }

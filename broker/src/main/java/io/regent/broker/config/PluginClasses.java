@@ -174,7 +174,12 @@ public final class PluginClasses {
             try {
                 made.add(make(config, key, name, kind));
             } catch (ConfigException e) {
-                LOG.warn("{}; the broker continues without this plug-in", e.getMessage());
+                String line = e.getMessage() + "; the broker continues without this plug-in";
+                if (problem(key, name, kind).isPresent()) {
+                    LOG.warn(line);
+                } else {
+                    LOG.error(line);
+                }
             }
         }
         return made;

@@ -3,6 +3,7 @@ package io.regent.broker.network;
 import io.regent.broker.network.login.ListenerSecurity;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.Authorizer;
@@ -19,7 +20,12 @@ record BrokerLogins(ListenerSecurity listener, Optional<Authorizer> authorizer) 
      */
     boolean includes(AuthorizableRequestContext login) {
         if (authorizer.isPresent()) {
-            return new Access(authorizer, login).unaudited().allowsOnCluster(AclOperation.CLUSTER_ACTION);
+            try {
+                return new Access(authorizer, login).unaudited().allowsOnCluster(AclOperation.CLUSTER_ACTION);
+            } catch (ApiException e) {
+                // Kafka asks nothing at a login, so the login stands. Each request is still authorized by itself.
+                return false;
+            }
         }
         KafkaPrincipal principal = login.principal();
         if (!listener.settings().interBroker() && !listener.isOfNode(principal)) {

@@ -2,6 +2,7 @@ package io.regent.broker.network;
 
 import io.netty.buffer.ByteBuf;
 import io.regent.broker.network.memory.RequestMemory;
+import io.regent.broker.plugin.PluginFailure;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -197,6 +198,8 @@ final class Exchange implements Request.Responder {
                     request.remainingThrottleMs(),
                     limits().throttleMs(new TrafficLimits.ServedRequest(request, frameBytes, handledNanos)));
             return throttledMs;
+        } catch (PluginFailure logged) {
+            return 0;
         } catch (RuntimeException e) {
             LOG.error("Cannot check the quotas of {}; responding without throttling", request, e);
             return 0;

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.ClusterResource;
 import org.apache.kafka.common.ClusterResourceListener;
@@ -96,7 +95,7 @@ public final class MetricReporters implements Reconfigurable {
     @Override
     public synchronized Set<String> reconfigurableConfigs() {
         Set<String> keys = new HashSet<>(Set.of(KEY));
-        followers().forEach(each -> keys.addAll(each.reconfigurableConfigs()));
+        followers().values().forEach(each -> keys.addAll(each.reconfigurableConfigs()));
         return keys;
     }
 
@@ -126,11 +125,11 @@ public final class MetricReporters implements Reconfigurable {
         for (String name : List.copyOf(Sets.difference(running.keySet(), wanted))) {
             attempt(name, () -> sensors.removeReporter(running.remove(name)));
         }
-        for (Reconfigurable follower : followers()) {
+        followers().forEach((name, follower) -> {
             if (PluginClasses.isConcerned(follower, current, values)) {
-                attempt(follower.getClass().getName(), () -> follower.reconfigure(values));
+                attempt(name, () -> follower.reconfigure(values));
             }
-        }
+        });
         for (String name : List.copyOf(Sets.difference(wanted, running.keySet()))) {
             attempt(name, () -> add(name, forNew));
         }
@@ -138,13 +137,16 @@ public final class MetricReporters implements Reconfigurable {
     }
 
     /** Yammer's registry has its own reporter for JMX, with the same filters. */
-    private List<Reconfigurable> followers() {
-        return Stream.<Reconfigurable>concat(Stream.of(KafkaYammerMetrics.INSTANCE), running.values().stream())
-                .toList();
+    private Map<String, Reconfigurable> followers() {
+        Map<String, Reconfigurable> byName = new LinkedHashMap<>();
+        byName.put(KafkaYammerMetrics.class.getName(), KafkaYammerMetrics.INSTANCE);
+        byName.putAll(running);
+        return byName;
     }
 
     private void add(String name, Map<String, ?> values) throws ClassNotFoundException {
-        MetricsReporter reporter = Utils.newInstance(name, MetricsReporter.class);
+        MetricsReporter created = Utils.newInstance(name, MetricsReporter.class);
+        MetricsReporter reporter = created.getClass() == JmxReporter.class ? created : guarded(created);
         Map<String, Object> own = new HashMap<>(values);
         own.put(ServerConfigs.BROKER_ID_CONFIG, Integer.toString(brokerId));
         try {
@@ -159,9 +161,19 @@ public final class MetricReporters implements Reconfigurable {
             throw e;
         }
         running.put(name, reporter);
-        if (reporter instanceof ClusterResourceListener listener) {
+        if (created instanceof ClusterResourceListener listener) {
             listener.onUpdate(new ClusterResource(clusterId));
         }
+    }
+
+    /** A reporter hears of a metric on the thread that adds or removes it, whose own work must not fail with it. */
+    private static MetricsReporter guarded(MetricsReporter reporter) {
+        return new PluginGuard(KEY, reporter.getClass(), ConfigException.class)
+                .view(MetricsReporter.class, reporter, (method, thrown) -> {
+                    if (!method.equals("metricChange") && !method.equals("metricRemoval")) {
+                        throw thrown;
+                    }
+                });
     }
 
     private MetricsContext context(Map<String, ?> values) {

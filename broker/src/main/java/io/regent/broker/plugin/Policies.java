@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.config.ServerLogConfigs;
@@ -20,6 +21,9 @@ import org.apache.kafka.server.policy.CreateTopicPolicy;
  * <p>Thread-safe. The policies run on {@link #executor}: a policy may block, or send requests to this very broker.
  */
 public final class Policies implements AutoCloseable {
+    private static final String OF_TOPICS = ServerLogConfigs.CREATE_TOPIC_POLICY_CLASS_NAME_CONFIG;
+    private static final String OF_CONFIGS = ServerLogConfigs.ALTER_CONFIG_POLICY_CLASS_NAME_CONFIG;
+
     private final Optional<CreateTopicPolicy> ofTopics;
     private final Optional<AlterConfigPolicy> ofConfigs;
     private final boolean showsResults;
@@ -28,13 +32,18 @@ public final class Policies implements AutoCloseable {
     private final ExecutorService executor = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("policies").factory());
 
-    /** @throws org.apache.kafka.common.config.ConfigException if a policy cannot be created */
+    /** @throws ConfigException if a policy cannot be created */
     public Policies(AbstractConfig config) {
         showsResults = config.getBoolean(ServerLogConfigs.ALTER_CONFIG_POLICY_KRAFT_COMPATIBILITY_ENABLE_CONFIG);
-        ofTopics = PluginClasses.one(
-                config, ServerLogConfigs.CREATE_TOPIC_POLICY_CLASS_NAME_CONFIG, CreateTopicPolicy.class);
-        ofConfigs = PluginClasses.one(
-                config, ServerLogConfigs.ALTER_CONFIG_POLICY_CLASS_NAME_CONFIG, AlterConfigPolicy.class);
+        ofTopics = PluginClasses.one(config, OF_TOPICS, CreateTopicPolicy.class)
+                .map(policy -> PluginGuard.around(OF_TOPICS, CreateTopicPolicy.class, policy, ConfigException.class));
+        ofConfigs = PluginClasses.one(config, OF_CONFIGS, AlterConfigPolicy.class)
+                .map(policy -> PluginGuard.around(
+                        OF_CONFIGS,
+                        AlterConfigPolicy.class,
+                        policy,
+                        ConfigException.class,
+                        IllegalArgumentException.class));
     }
 
     public Executor executor() {

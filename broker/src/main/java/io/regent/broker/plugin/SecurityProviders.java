@@ -22,7 +22,7 @@ public final class SecurityProviders {
             try {
                 Security.insertProviderAt(creator.getProvider(), 1);
             } catch (RuntimeException | LinkageError e) {
-                LOG.warn(
+                LOG.error(
                         "{}; the broker continues without this provider",
                         PluginClasses.failure(KEY, creator.getClass().getName(), e));
             }

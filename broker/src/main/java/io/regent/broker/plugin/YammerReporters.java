@@ -2,6 +2,7 @@ package io.regent.broker.plugin;
 
 import io.regent.broker.config.PluginClasses;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -33,6 +34,8 @@ public final class YammerReporters implements AutoCloseable {
         for (String name : PluginClasses.named(config, KEY)) {
             try {
                 start(Utils.newInstance(name, Object.class), config, clusterId);
+            } catch (InvocationTargetException e) {
+                LOG.error("{}; the broker continues without this reporter", PluginClasses.failure(KEY, name, e));
             } catch (ReflectiveOperationException | JMException | RuntimeException | LinkageError e) {
                 LOG.warn(
                         "{}; the broker continues without this reporter. CLASSPATH must contain its jar and those of Apache Kafka 3.9",

@@ -3,6 +3,7 @@ package io.regent.broker.quota;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.TopicMetadata;
+import io.regent.broker.plugin.PluginFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -31,7 +32,7 @@ public record CallbackMetadata(ClientQuotaCallback callback, String clusterId, L
                             nodes(now, partition.isr()),
                             nodes(now, partition.offlineReplicas()))));
         }
-        callback.updateClusterMetadata(new Cluster(
+        show(new Cluster(
                 clusterId,
                 now.aliveBrokers().stream()
                         .flatMap(broker -> broker.node(listener.value()).stream())
@@ -40,6 +41,14 @@ public record CallbackMetadata(ClientQuotaCallback callback, String clusterId, L
                 Set.of(),
                 now.topicNames().stream().filter(Topic::isInternal).collect(Collectors.toSet()),
                 now.node(now.controllerId().orElse(-1), listener).orElse(null)));
+    }
+
+    private void show(Cluster cluster) {
+        try {
+            callback.updateClusterMetadata(cluster);
+        } catch (PluginFailure logged) {
+            // The next update shows the whole cluster again.
+        }
     }
 
     private Node[] nodes(MetadataSnapshot now, List<Integer> ids) {

@@ -6,12 +6,16 @@ import static io.regent.broker.security.acl.Acls.resource;
 import static io.regent.broker.security.acl.Acls.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import com.google.common.collect.Maps;
 import io.regent.broker.BrokerServer;
+import io.regent.broker.CapturedLog;
 import io.regent.broker.SaslCluster;
 import io.regent.broker.StartupException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +37,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.authorizer.AclCreateResult;
@@ -59,6 +64,7 @@ class AuthorizerStartTest {
     public static final class Plugin implements Authorizer, Reconfigurable {
         private static final Queue<String> CALLS = new ConcurrentLinkedQueue<>();
         private static volatile CompletableFuture<Void> ready;
+        private static volatile Runnable beforeDecision;
 
         @Override
         public void configure(Map<String, ?> config) {
@@ -74,6 +80,7 @@ class AuthorizerStartTest {
 
         @Override
         public List<AuthorizationResult> authorize(AuthorizableRequestContext context, List<Action> actions) {
+            beforeDecision.run();
             return Collections.nCopies(
                     actions.size(),
                     context.principal().getName().equals("admin")
@@ -125,6 +132,7 @@ class AuthorizerStartTest {
     void open(@TempDir Path dir) throws Exception {
         cluster = new SaslCluster(dir);
         Plugin.CALLS.clear();
+        Plugin.beforeDecision = () -> {};
         Plugin.ready = new CompletableFuture<>();
     }
 
@@ -171,6 +179,61 @@ class AuthorizerStartTest {
                 .isInstanceOf(StartupException.class)
                 .hasMessageContainingAll("authorizer.class.name", "no policy server");
         assertThat(Plugin.CALLS).last().isEqualTo("close");
+    }
+
+    @Test
+    void aPluginThatLacksAClassForItsFirstDecisionStopsTheStart() {
+        Plugin.ready.complete(null);
+        Plugin.beforeDecision = () -> {
+            throw new IllegalStateException(new NoClassDefFoundError("com/example/Library"));
+        };
+
+        assertThatThrownBy(() -> cluster.start(1, PLUGIN))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContainingAll(Plugin.class.getName(), "com/example/Library");
+        assertThat(Plugin.CALLS).last().isEqualTo("close");
+    }
+
+    @Test
+    void aBrokerStartsWhileThePolicyServerIsDownAndServesWhenItIsBack() throws Exception {
+        Plugin.ready.complete(null);
+        Plugin.beforeDecision = () -> {
+            throw new IllegalStateException("no policy server");
+        };
+
+        try (CapturedLog errors = new CapturedLog("io.regent.broker", Level.ERROR)) {
+            BrokerServer broker = cluster.start(1, PLUGIN);
+            assertThat(errors.lines())
+                    .anySatisfy(line ->
+                            assertThat(line).contains(Plugin.class.getName(), "trial question", "no policy server"));
+            // The controller's first requests must meet the failure too.
+            await().during(Duration.ofSeconds(1))
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> errors.lines().stream().anyMatch(line -> line.contains("has failed in authorize")));
+
+            Plugin.beforeDecision = () -> {};
+            soon().until(() -> broker.liveBrokerIds().contains(1));
+            cluster.admin(broker)
+                    .createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                    .all()
+                    .get();
+        }
+    }
+
+    @Test
+    void aPluginThatThrowsFailsTheRequestAndNotTheLogin() {
+        Plugin.ready.complete(null);
+        BrokerServer broker = cluster.start(1, PLUGIN);
+        soon().until(() -> broker.liveBrokerIds().contains(1));
+        Plugin.beforeDecision = () -> {
+            throw new IllegalStateException("no policy server");
+        };
+
+        assertThatThrownBy(() -> cluster.admin(broker)
+                        .describeAcls(AclBindingFilter.ANY)
+                        .values()
+                        .get())
+                .hasCauseInstanceOf(UnknownServerException.class);
     }
 
     @ParameterizedTest

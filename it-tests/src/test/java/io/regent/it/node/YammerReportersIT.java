@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.plugin.ClassPath;
+import io.regent.broker.plugin.PluginLoader;
 import io.regent.broker.plugin.YammerReporters;
 import io.regent.it.fixtures.KafkasClasses;
+import io.regent.it.fixtures.PeerProcess;
 import java.lang.management.ManagementFactory;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -17,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kafka.metrics.reporters} with the one reporter that Apache Kafka brings, and its jars behind Regent's. */
+/** {@code kafka.metrics.reporters} with the one reporter that Apache Kafka brings, and its jars on the class path. */
 @Tag("thorough")
 class YammerReportersIT {
     @Test
@@ -37,7 +40,10 @@ class YammerReportersIT {
         ObjectName bean = new ObjectName("kafka:type=" + reporter);
         KafkaMetricsGroup metrics = new KafkaMetricsGroup("a", "Test");
         metrics.newGauge("Answer", () -> 42);
-        try (URLClassLoader jars = KafkasClasses.loader(getClass().getClassLoader());
+        try (URLClassLoader jars = new PluginLoader(
+                        ClassPath.parse(PeerProcess.libraries("kafka-3.9") + "/*"),
+                        ClassPath.parse(System.getProperty("java.class.path")),
+                        getClass().getClassLoader());
                 YammerReporters unused = KafkasClasses.within(jars, () -> new YammerReporters(config, "cluster"))) {
             assertThat(ManagementFactory.getPlatformMBeanServer().isRegistered(bean))
                     .isTrue();

@@ -3,6 +3,8 @@ package io.regent.cli;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Home;
 import io.regent.broker.StartupException;
+import io.regent.broker.plugin.ClassPath;
+import io.regent.broker.plugin.PluginLoader;
 import io.regent.cli.common.CheckedOutput;
 import io.regent.cli.common.Mistakes;
 import io.regent.common.Printable;
@@ -85,6 +87,7 @@ public final class Main {
 
     private static int runBroker(String file, PrintWriter out, PrintWriter err) {
         try {
+            loadPlugins();
             BrokerCommand.serve(Path.of(file), Map.of(), out);
             return SUCCESS;
         } catch (RuntimeException e) {
@@ -136,7 +139,18 @@ public final class Main {
                             command.getErr().println(command.getCommandSpec().qualifiedName() + ": " + mistake));
             Mistakes.refuseDryRunWithExecute(command);
         }
+        // ZooKeeper takes its plug-ins from the JVM's class loader.
+        if (!(parsed.asCommandLineList().getLast().getCommand() instanceof ZooKeeperCommand)) {
+            loadPlugins();
+        }
         return new RunLast().execute(parsed);
+    }
+
+    private static void loadPlugins() {
+        String classPath = System.getenv("CLASSPATH");
+        if (classPath != null) {
+            PluginLoader.install(ClassPath.parse(classPath));
+        }
     }
 
     private static int misused(ParameterException e) {

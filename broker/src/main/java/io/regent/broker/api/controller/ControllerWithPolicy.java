@@ -1,5 +1,6 @@
 package io.regent.broker.api.controller;
 
+import io.regent.broker.plugin.PluginFailure;
 import io.regent.broker.plugin.Policies;
 import io.regent.controller.core.event.ControllerRequests.CreateTopics;
 import io.regent.controller.core.event.ControllerRequests.NewTopic;
@@ -20,8 +21,6 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A controller that creates only the topics that {@code create.topic.policy.class.name} allows, also those made on
@@ -31,8 +30,6 @@ import org.slf4j.LoggerFactory;
  * with the defaults filled in, and never runs on the controller's thread.
  */
 public final class ControllerWithPolicy implements LocalController {
-    private static final Logger LOG = LoggerFactory.getLogger(ControllerWithPolicy.class);
-
     private final LocalController controller;
     private final CreateTopicPolicy policy;
     private final Executor executor;
@@ -86,6 +83,8 @@ public final class ControllerWithPolicy implements LocalController {
             return Outcome.OK;
         } catch (ConfigException invalid) {
             return refused(ErrorCode.INVALID_CONFIG, invalid);
+        } catch (PluginFailure logged) {
+            return Outcome.refused(ErrorCode.UNKNOWN_SERVER_ERROR, "");
         } catch (ApiException refusal) {
             short code = Errors.forException(refusal).code();
             return refused(
@@ -94,9 +93,6 @@ public final class ControllerWithPolicy implements LocalController {
                             .findFirst()
                             .orElse(ErrorCode.POLICY_VIOLATION),
                     refusal);
-        } catch (RuntimeException | LinkageError e) {
-            LOG.error("The create-topic policy threw an unexpected exception for topic {}", topic.name(), e);
-            return Outcome.refused(ErrorCode.UNKNOWN_SERVER_ERROR, "");
         }
     }
 

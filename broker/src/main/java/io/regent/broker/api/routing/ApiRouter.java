@@ -3,6 +3,7 @@ package io.regent.broker.api.routing;
 import io.regent.broker.group.FeatureGate;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.plugin.PluginFailure;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -18,6 +19,13 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
  * registered api keys, and handlers that refuse SASL requests on PLAINTEXT listeners.
  */
 public final class ApiRouter implements RequestHandler {
+    /**
+     * Their senders take an unknown error as final, but send again if the connection closes. The state in them must
+     * outlast a failure of the authorizer.
+     */
+    private static final Set<ApiKeys> REPEATED_WITHOUT_RESPONSE =
+            Set.of(ApiKeys.LEADER_AND_ISR, ApiKeys.UPDATE_METADATA, ApiKeys.STOP_REPLICA, ApiKeys.WRITE_TXN_MARKERS);
+
     private final Map<ApiKeys, RequestHandler> handlers;
 
     private ApiRouter(Map<ApiKeys, RequestHandler> handlers) {
@@ -83,7 +91,15 @@ public final class ApiRouter implements RequestHandler {
         private static RequestHandler guarded(Rule rule, RequestHandler handler) {
             return request -> {
                 if (request.access().isRestricted()) {
-                    rule.check(request);
+                    try {
+                        rule.check(request);
+                    } catch (PluginFailure e) {
+                        if (!REPEATED_WITHOUT_RESPONSE.contains(request.apiKey())) {
+                            throw e;
+                        }
+                        request.disconnect(e.getMessage());
+                        return;
+                    }
                 }
                 handler.handle(request);
             };

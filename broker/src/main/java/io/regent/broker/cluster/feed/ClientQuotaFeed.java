@@ -1,5 +1,6 @@
 package io.regent.broker.cluster.feed;
 
+import io.regent.broker.plugin.PluginFailure;
 import io.regent.broker.quota.ClientQuotas;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
@@ -38,6 +39,8 @@ record ClientQuotaFeed(EntityType type, ClientQuotas quotas) implements EntityCo
                 case IPS -> applyAddress(name, validQuotas(QuotaConfigs.ipConfigs(), config));
                 default -> throw new IllegalArgumentException("no quotas are set for " + type);
             }
+        } catch (PluginFailure logged) {
+            // The callback gets these quotas again with their next change.
         } catch (ConfigException | UnknownHostException bad) {
             LOG.error(
                     "Cannot apply the quotas of {} {}: {}. The previous quotas stay in force",

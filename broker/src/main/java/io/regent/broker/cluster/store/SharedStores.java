@@ -29,8 +29,8 @@ public final class SharedStores {
      *
      * @throws StartupException if ZooKeeper cannot be reached
      */
-    public static SharedStore<ResourcePattern, Set<AccessControlEntry>> ofAcls(BrokerConfig config) {
-        Map<String, String> own = AuthorizerKeys.withOwnZooKeeper(config.given());
+    public static SharedStore<ResourcePattern, Set<AccessControlEntry>> ofAcls(Map<String, String> settings) {
+        Map<String, String> own = AuthorizerKeys.withOwnZooKeeper(settings);
         try {
             return open("ACLs", new AclLayout(), BrokerConfig.fromMap(own));
         } catch (ConfigException e) {

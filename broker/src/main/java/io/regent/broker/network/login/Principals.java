@@ -1,8 +1,10 @@
 package io.regent.broker.network.login;
 
+import io.regent.broker.plugin.PluginGuard;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.security.auth.kerberos.KerberosPrincipal;
 import org.apache.kafka.common.config.ConfigException;
@@ -22,6 +24,7 @@ import org.apache.kafka.common.utils.Utils;
 final class Principals {
     private final Map<String, ?> config;
     private final boolean isBuilder;
+    private final Optional<PluginGuard> guard;
     /** Null where the listener has no use for it, as Kafka's builder expects. */
     private final SslPrincipalMapper certificateNames;
 
@@ -37,6 +40,9 @@ final class Principals {
             throw new ConfigException(
                     BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG, named, "it is not a KafkaPrincipalBuilder");
         }
+        guard = isBuilder && named != null && !named.equals(DefaultKafkaPrincipalBuilder.class)
+                ? Optional.of(new PluginGuard(BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG, (Class<?>) named))
+                : Optional.empty();
         certificateNames = settings.protocol() == SecurityProtocol.SSL ? certificateNames() : null;
         kerberosNames = settings.hasSasl()
                         && list(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG)
@@ -80,8 +86,7 @@ final class Principals {
 
     /** Whether the builder is a plug-in, which may block. */
     boolean isPlugin() {
-        Object named = config.get(BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG);
-        return isBuilder && named != null && !named.equals(DefaultKafkaPrincipalBuilder.class);
+        return guard.isPresent();
     }
 
     /** Each login gets a builder of its own, as in Kafka: builders need not be thread-safe. */
@@ -89,9 +94,13 @@ final class Principals {
         if (!isBuilder) {
             return KafkaPrincipal.ANONYMOUS;
         }
-        KafkaPrincipalBuilder builder = ChannelBuilders.createPrincipalBuilder(config, kerberosNames, certificateNames);
+        KafkaPrincipalBuilder builder = null;
         try {
+            builder = ChannelBuilders.createPrincipalBuilder(config, kerberosNames, certificateNames);
             return Objects.requireNonNull(builder.build(context), "principal.builder.class returned no principal");
+        } catch (Throwable e) {
+            guard.ifPresent(plugin -> plugin.report("build", e));
+            throw e;
         } finally {
             if (builder instanceof AutoCloseable closeable) {
                 Utils.closeQuietly(closeable, "principal builder");

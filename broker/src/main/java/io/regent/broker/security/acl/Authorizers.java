@@ -4,8 +4,9 @@ import io.regent.broker.StartupException;
 import io.regent.broker.config.AuthorizerKeys;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.PluginClasses;
-import io.regent.metadata.BrokerRegistration;
+import io.regent.broker.plugin.PluginGuard;
 import io.regent.zk.store.SharedStore;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -53,23 +55,29 @@ public final class Authorizers {
      */
     private static final long MAX_START_MS = 10 * 60 * 1_000;
 
+    /** How long a policy server that hangs can delay the start. */
+    private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(10);
+
     /** What an authorizer knows of its broker. No listener starts before the authorizer is ready. */
     public record Server(
             ClusterResource clusterResource, int brokerId, List<Endpoint> endpoints, Endpoint interBrokerEndpoint)
             implements AuthorizerServerInfo {
-        public static Server of(String clusterId, BrokerRegistration broker, ListenerName interBroker) {
+        public static Server of(
+                String clusterId,
+                int brokerId,
+                List<io.regent.metadata.Endpoint> advertised,
+                ListenerName interBroker) {
             Map<String, Endpoint> endpoints = new LinkedHashMap<>();
-            broker.endpoints()
-                    .forEach(each -> endpoints.put(
+            advertised.forEach(each -> endpoints.put(
+                    each.listener(),
+                    new Endpoint(
                             each.listener(),
-                            new Endpoint(
-                                    each.listener(),
-                                    SecurityProtocol.forName(each.securityProtocol()),
-                                    each.host(),
-                                    each.port())));
+                            SecurityProtocol.forName(each.securityProtocol()),
+                            each.host(),
+                            each.port())));
             return new Server(
                     new ClusterResource(clusterId),
-                    broker.id(),
+                    brokerId,
                     List.copyOf(endpoints.values()),
                     endpoints.get(interBroker.value()));
         }
@@ -99,29 +107,65 @@ public final class Authorizers {
         if (name.isEmpty()) {
             return Optional.empty();
         }
+        boolean isPlugin = AuthorizerKeys.isPlugin(config);
+        Started started = open(
+                config,
+                server,
+                () -> isPlugin
+                        ? Utils.newInstance(name, Authorizer.class)
+                        : new StoredAclAuthorizer(settings -> store.get()));
+        started.problem()
+                .ifPresent(problem -> LOG.error(
+                        "The plug-in {}={} did not decide a trial question: {}. The broker starts, but requests may fail",
+                        KEY,
+                        name,
+                        problem));
+        Authorizer authorizer = started.authorizer();
+        if (authorizer instanceof Reconfigurable reconfigurable) {
+            dynamic.addPlugin(reconfigurable);
+        }
+        Audit audit = new Audit();
+        var unused = scheduler.schedule("audit-window", audit::endWindow, Audit.WINDOW_MS, Audit.WINDOW_MS);
+        return Optional.of(new AuditedAuthorizer(
+                isPlugin ? PluginGuard.around(KEY, Authorizer.class, authorizer) : authorizer, audit));
+    }
+
+    /**
+     * Starts the configured plug-in as a broker does, and closes it again.
+     *
+     * @return why it did not decide a {@link TrialQuestion}, which a broker would tolerate
+     * @throws StartupException if a broker would not start
+     */
+    public static Optional<String> tryPlugin(AbstractConfig config, Server server) {
+        Started started = open(config, server, () -> Utils.newInstance(config.getString(KEY), Authorizer.class));
+        Utils.closeQuietly(started.authorizer(), "authorizer");
+        return started.problem();
+    }
+
+    private record Started(Authorizer authorizer, Optional<String> problem) {}
+
+    private static Started open(AbstractConfig config, Server server, Callable<Authorizer> constructor) {
+        String name = config.getString(KEY);
         Authorizer authorizer = null;
         try {
-            authorizer = name.equals(AuthorizerKeys.BUILT_IN)
-                    ? new StoredAclAuthorizer(store.get())
-                    : Utils.newInstance(name, Authorizer.class);
+            authorizer = constructor.call();
             Map<String, Object> originals = new HashMap<>(config.originals());
             // The id may have been generated.
             originals.put(ServerConfigs.BROKER_ID_CONFIG, Integer.toString(server.brokerId()));
             originals.put(KRaftConfigs.NODE_ID_CONFIG, Integer.toString(server.brokerId()));
             authorizer.configure(originals);
             await(name, authorizer.start(server));
-        } catch (ClassNotFoundException | ExecutionException | RuntimeException | LinkageError e) {
+            return new Started(
+                    authorizer,
+                    AuthorizerKeys.isPlugin(config)
+                            ? TrialQuestion.problem(authorizer, server.interBrokerEndpoint(), TRIAL_TIMEOUT)
+                            : Optional.empty());
+        } catch (Exception | LinkageError e) {
             Utils.closeQuietly(authorizer, "authorizer");
             throw e instanceof StartupException known
                     ? known
                     : new StartupException(PluginClasses.failure(KEY, name, e));
         }
-        if (authorizer instanceof Reconfigurable reconfigurable) {
-            dynamic.addPlugin(reconfigurable);
-        }
-        Audit audit = new Audit();
-        var unused = scheduler.schedule("audit-window", audit::endWindow, Audit.WINDOW_MS, Audit.WINDOW_MS);
-        return Optional.of(new AuditedAuthorizer(authorizer, audit));
     }
 
     private static void await(String name, Map<Endpoint, ? extends CompletionStage<Void>> ready)

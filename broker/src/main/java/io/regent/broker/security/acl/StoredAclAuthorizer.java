@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,31 +43,34 @@ import org.slf4j.LoggerFactory;
  * What {@code kafka.security.authorizer.AclAuthorizer} stands for: an {@link AclTable} that follows a store, and
  * changes to that store.
  *
- * <p>Thread-safe. Only {@link #start} blocks.
+ * <p>Thread-safe. Only {@link #configure} blocks.
  */
-final class StoredAclAuthorizer implements Authorizer {
+public class StoredAclAuthorizer implements Authorizer {
     private static final Logger LOG = LoggerFactory.getLogger(StoredAclAuthorizer.class);
 
     private static final AccessControlEntry DENY_ALL = new AccessControlEntry(
             AclEntry.WILDCARD_PRINCIPAL_STRING, AclEntry.WILDCARD_HOST, AclOperation.ALL, AclPermissionType.DENY);
 
-    private final SharedStore<ResourcePattern, Set<AccessControlEntry>> store;
+    private final Function<Map<String, ?>, SharedStore<ResourcePattern, Set<AccessControlEntry>>> opener;
+    private volatile SharedStore<ResourcePattern, Set<AccessControlEntry>> store;
     private volatile AclTable table;
     private volatile boolean loaded;
 
-    /** @param store closed with the authorizer */
-    StoredAclAuthorizer(SharedStore<ResourcePattern, Set<AccessControlEntry>> store) {
-        this.store = store;
+    /** @param opener opens the store for a configuration; the store is closed with the authorizer */
+    protected StoredAclAuthorizer(
+            Function<Map<String, ?>, SharedStore<ResourcePattern, Set<AccessControlEntry>>> opener) {
+        this.opener = opener;
     }
 
+    /**
+     * Loads the ACLs already here, as Kafka's class does, since a plug-in need not start its delegate.
+     *
+     * @throws StartupException if the ACLs, or those of one resource, cannot be read
+     */
     @Override
     public void configure(Map<String, ?> config) {
         table = new AclTable(config);
-    }
-
-    /** @throws StartupException if the ACLs, or those of one resource, cannot be read */
-    @Override
-    public Map<Endpoint, CompletableFuture<Void>> start(AuthorizerServerInfo server) {
+        store = opener.apply(config);
         try {
             store.start(new Follower());
         } catch (KafkaException e) {
@@ -75,6 +79,10 @@ final class StoredAclAuthorizer implements Authorizer {
         table.loaded();
         loaded = true;
         LOG.info("Loaded {} ACLs", table.size());
+    }
+
+    @Override
+    public Map<Endpoint, CompletableFuture<Void>> start(AuthorizerServerInfo server) {
         return Maps.toMap(server.endpoints(), endpoint -> CompletableFuture.completedFuture(null));
     }
 
@@ -192,6 +200,8 @@ final class StoredAclAuthorizer implements Authorizer {
 
     @Override
     public void close() {
-        store.close();
+        if (store != null) {
+            store.close();
+        }
     }
 }

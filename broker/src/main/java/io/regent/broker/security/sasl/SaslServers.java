@@ -56,6 +56,7 @@ public final class SaslServers implements AutoCloseable {
     private final Function<Short, ApiVersionsResponse> apiVersions;
     private final Function<AuthenticationContext, KafkaPrincipal> principals;
     private final Map<String, Object> authenticatorValues;
+    private final GuardedHandlers guardedHandlers = new GuardedHandlers();
     private final Builder builder;
 
     /**
@@ -196,7 +197,7 @@ public final class SaslServers implements AutoCloseable {
             return socket.authenticatedBy(
                     new SaslServerAuthenticator(
                             authenticatorValues,
-                            handlers,
+                            guardedHandlers.of(handlers),
                             id,
                             subjects,
                             null,

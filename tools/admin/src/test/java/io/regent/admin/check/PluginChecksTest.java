@@ -5,6 +5,18 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.regent.controller.election.fitness.Finding;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.server.authorizer.AclCreateResult;
+import org.apache.kafka.server.authorizer.AclDeleteResult;
+import org.apache.kafka.server.authorizer.Action;
+import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.apache.kafka.server.authorizer.Authorizer;
+import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +51,66 @@ class PluginChecksTest {
         given.with(key, name);
 
         assertThat(findings()).extracting(Finding::code, PluginChecksTest::key).containsExactly(tuple(code, key));
+    }
+
+    /** Behaves as its key {@code fault} says. */
+    public static final class Plugin implements Authorizer {
+        private String fault;
+
+        @Override
+        public void configure(Map<String, ?> config) {
+            fault = (String) config.get("fault");
+        }
+
+        @Override
+        public Map<Endpoint, CompletableFuture<Void>> start(AuthorizerServerInfo server) {
+            if (fault.equals("start")) {
+                throw new IllegalStateException(fault);
+            }
+            return Map.of();
+        }
+
+        @Override
+        public List<AuthorizationResult> authorize(AuthorizableRequestContext context, List<Action> actions) {
+            return switch (fault) {
+                case "library" -> throw new NoClassDefFoundError(fault);
+                case "server" -> throw new IllegalStateException(fault);
+                default -> List.of(AuthorizationResult.DENIED);
+            };
+        }
+
+        @Override
+        public List<CompletableFuture<AclCreateResult>> createAcls(
+                AuthorizableRequestContext context, List<AclBinding> acls) {
+            return List.of();
+        }
+
+        @Override
+        public List<CompletableFuture<AclDeleteResult>> deleteAcls(
+                AuthorizableRequestContext context, List<AclBindingFilter> filters) {
+            return List.of();
+        }
+
+        @Override
+        public Iterable<AclBinding> acls(AclBindingFilter filter) {
+            return List.of();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none, INFO, plugin-found",
+        "server, WARNING, authorizer-failed",
+        "library, ERROR, authorizer-failed",
+        "start, ERROR, authorizer-failed"
+    })
+    void anAuthorizerIsAskedAQuestion(String fault, Finding.Level level, String code) {
+        given.with("authorizer.class.name", Plugin.class.getName()).with("fault", fault);
+
+        assertThat(findings()).extracting(Finding::level, Finding::code).containsExactly(tuple(level, code));
     }
 
     @Test

@@ -1,21 +1,18 @@
 package io.regent.local.cluster;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Nearest;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.ConfigWarnings;
+import io.regent.broker.plugin.ClassPath;
+import io.regent.broker.plugin.PluginLoader;
 import io.regent.common.Printable;
-import java.io.File;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -105,7 +102,10 @@ public final class SettingsCheck {
     private static <T> T withPlugins(Supplier<T> check) {
         Thread thread = Thread.currentThread();
         ClassLoader own = thread.getContextClassLoader();
-        try (URLClassLoader loader = new URLClassLoader(plugins(), own)) {
+        try (PluginLoader loader = new PluginLoader(
+                ClassPath.parse(System.getenv("CLASSPATH")),
+                ClassPath.parse(System.getProperty("java.class.path")),
+                own)) {
             thread.setContextClassLoader(loader);
             return check.get();
         } catch (IOException e) {
@@ -113,19 +113,5 @@ public final class SettingsCheck {
         } finally {
             thread.setContextClassLoader(own);
         }
-    }
-
-    private static URL[] plugins() throws IOException {
-        List<URL> urls = new ArrayList<>();
-        for (String entry : Splitter.on(File.pathSeparator)
-                .omitEmptyStrings()
-                .split(System.getenv().getOrDefault("CLASSPATH", ""))) {
-            File path = new File(entry).getAbsoluteFile();
-            File[] files = path.getName().equals("*") ? path.getParentFile().listFiles() : new File[] {path};
-            for (File file : Objects.requireNonNullElse(files, new File[0])) {
-                urls.add(file.toURI().toURL());
-            }
-        }
-        return urls.toArray(URL[]::new);
     }
 }

@@ -1,0 +1,83 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <!-- Stands apart from the parent: a peer runs in its own JVM with its own versions of everything. -->
+  <groupId>io.regent.peers</groupId>
+  <artifactId>authorizers</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <name>Regent :: peers :: authorizers</name>
+  <description>The authorizers of Open Policy Agent and Strimzi: only the jars that their instructions name</description>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.8.1</version>
+        <executions>
+          <execution>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/lib/keycloak</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.openpolicyagent.kafka</groupId>
+                  <artifactId>opa-authorizer</artifactId>
+                  <version>1.5.1</version>
+                  <outputDirectory>${project.build.directory}/lib/opa</outputDirectory>
+                </artifactItem>
+                <!-- Its pom names Guava, which Kafka lacks. -->
+                <artifactItem>
+                  <groupId>com.google.guava</groupId>
+                  <artifactId>guava</artifactId>
+                  <version>30.1-jre</version>
+                  <outputDirectory>${project.build.directory}/lib/opa</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.google.guava</groupId>
+                  <artifactId>failureaccess</artifactId>
+                  <version>1.0.1</version>
+                  <outputDirectory>${project.build.directory}/lib/opa</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-common</artifactId>
+                  <version>0.15.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-server</artifactId>
+                  <version>0.15.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-server-plain</artifactId>
+                  <version>0.15.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-keycloak-authorizer</artifactId>
+                  <version>0.15.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-client</artifactId>
+                  <version>0.15.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.nimbusds</groupId>
+                  <artifactId>nimbus-jose-jwt</artifactId>
+                  <version>9.37.2</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

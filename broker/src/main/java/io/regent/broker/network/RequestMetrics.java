@@ -51,13 +51,14 @@ final class RequestMetrics implements AutoCloseable {
         for (Kafka4Api api : Kafka4Api.values()) {
             kinds[api.id()] = new Kind(api.requestName(), api.versions().maxVersion());
         }
-        // Cruise Control discards all samples of a broker that lacks one of these times.
-        List.of(kinds[ApiKeys.PRODUCE.id], consumerFetches, followerFetches).forEach(Kind::durations);
     }
 
-    void registerQueueSizes(Dispatchers dispatchers, OpenConnections connections) {
+    /** Registers the metrics that exist before any request. */
+    void register(Dispatchers dispatchers, OpenConnections connections) {
         channel.gauge("ResponseQueueSize", connections::queuedResponses);
         channel.gauge("RequestQueueSize", dispatchers::queued);
+        // Cruise Control discards all samples of a broker that lacks one of these times.
+        List.of(kinds[ApiKeys.PRODUCE.id], consumerFetches, followerFetches).forEach(Kind::durations);
     }
 
     /** Records the times of a request whose response, if there is one, has been written to the socket. */

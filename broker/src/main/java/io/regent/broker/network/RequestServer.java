@@ -214,7 +214,7 @@ public final class RequestServer implements AutoCloseable {
     public synchronized void serve(RequestHandler handler) {
         this.handler = handler;
         dispatchers = new Dispatchers(handler, settings);
-        metrics.registerQueueSizes(dispatchers, connections);
+        metrics.register(dispatchers, connections);
         // The inter-broker listener is never removed.
         ListenerSettings lasting = settings.listeners().stream()
                 .filter(ListenerSettings::interBroker)

@@ -147,7 +147,8 @@ class ReleasedAuthorizersIT {
 
     private void assertThatThePolicyHolds() throws Exception {
         // On a slow machine, a plug-in's first call to its server may time out, which is a denial.
-        await().atMost(ItCluster.TIMEOUT).untilAsserted(() -> assertThat(write("alice", "orders")).isEqualTo(ALLOWED));
+        await().atMost(ItCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(write("alice", "orders")).isEqualTo(ALLOWED));
         assertThat(write("alice", "payments")).isEqualTo(DENIED);
         assertThat(write("bob", "orders")).isEqualTo(DENIED);
         try (Admin alice = Admin.create(client("alice"))) {
@@ -178,7 +179,12 @@ class ReleasedAuthorizersIT {
                         ? PeerProcess.builder(KAFKA_PEER, "kafka.Kafka", file.toString())
                                 .command()
                         : PeerProcess.regentCommand(List.of(), "broker", file.toString()));
-        command.add(1, "-Dlog4j.configuration=" + PeerProcess.testClasses().resolve("kafka-log4j.properties").toUri());
+        command.add(
+                1,
+                "-Dlog4j.configuration="
+                        + PeerProcess.testClasses()
+                                .resolve("kafka-log4j.properties")
+                                .toUri());
         int classPath = command.indexOf("-cp") + 1;
         command.set(classPath, command.get(classPath) + ":" + jars);
         ProcessBuilder builder = new ProcessBuilder(command)

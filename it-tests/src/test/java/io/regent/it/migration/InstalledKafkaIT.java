@@ -3,7 +3,10 @@ package io.regent.it.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.admin.disk.BrokerProperties;
+import io.regent.it.fixtures.Certificates;
+import io.regent.it.fixtures.ClusterSecurity;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.it.fixtures.Settings;
 import io.regent.migration.InstalledKafka;
 import io.regent.migration.KRaftNode;
 import io.regent.migration.NewProperties;
@@ -19,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.kafka.common.config.ConfigResource;
@@ -39,6 +43,12 @@ class InstalledKafkaIT {
     private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final String OAUTH = "org.apache.kafka.common.security.oauthbearer.";
     private static final String POLICY = "create.topic.policy.class.name=" + FailingPolicy.class.getName() + "\n";
+
+    /** The classes of Kafka 3.9 do not know this type of resource. */
+    private static final byte GROUP = 32;
+
+    private final Properties systemProperties =
+            (Properties) System.getProperties().clone();
 
     @TempDir
     private Path home;
@@ -85,8 +95,8 @@ class InstalledKafkaIT {
     }
 
     @AfterEach
-    void forbidUrls() {
-        System.clearProperty(ALLOWED_URLS);
+    void restoreSystemProperties() {
+        System.setProperties(systemProperties);
     }
 
     @Test
@@ -151,6 +161,29 @@ class InstalledKafkaIT {
                         each -> assertThat(each).contains("metric.reporters", "my.Missing"),
                         each -> assertThat(each).contains("the dynamic settings", "log.local.retention.ms"),
                         each -> assertThat(each).contains("the node's dynamic settings", "log.segment.bytes"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aBrokerWithTlsLoginsAndAclsHasNoFinding() throws Exception {
+        Certificates certificates = new Certificates(home);
+        ClusterSecurity security = ClusterSecurity.passwords(home, certificates);
+        // The option names a JAAS file, as KAFKA_OPTS would.
+        for (String option : security.jvmOptions()) {
+            System.setProperty(
+                    option.substring("-D".length(), option.indexOf('=')), option.substring(option.indexOf('=') + 1));
+        }
+        Path secured = Settings.write(home.resolve("secured"), security.settingsWithUsers(certificates));
+        String file = broker(Files.readString(secured) + "\n" + ClusterSecurity.listeners(1, 2), Map.of());
+
+        assertThat(findings(
+                        home,
+                        file,
+                        setting(ConfigResource.Type.BROKER, "", "log.retention.ms", "-1"),
+                        setting(ConfigResource.Type.BROKER, "1", "leader.replication.throttled.rate", "1000"),
+                        setting(ConfigResource.Type.UNKNOWN, "billing", "consumer.session.timeout.ms", "50000")
+                                .setResourceType(GROUP)))
+                .isEmpty();
     }
 
     @Test

@@ -32,10 +32,11 @@ final class MetadataLeaders implements PartitionLeaders {
     }
 
     @Override
-    public CompletableFuture<Set<TopicPartition>> deletedAmong(String topic, Set<TopicPartition> partitions) {
+    public CompletableFuture<Set<TopicPartition>> deletedAmong(
+            String topic, Set<TopicPartition> partitions, boolean trustsMetadata) {
         MetadataSnapshot now = metadata.current();
         List<TopicPartition> unknown = partitions.stream()
-                .filter(partition -> !now.contains(partition))
+                .filter(partition -> !trustsMetadata || !now.contains(partition))
                 .toList();
         if (unknown.isEmpty()) {
             return CompletableFuture.completedFuture(Set.of());

@@ -42,6 +42,11 @@ final class MarkerOutbox {
     /** The interval between two reads of ZooKeeper for a topic that has partitions without a leader. */
     private static final long LOOKUP_INTERVAL_MS = 2_000;
     /**
+     * After this time a marker's partition is looked up even if the metadata has it. A broker never learns of a
+     * deletion that it has missed during a change of controller. A failover takes less time, so it causes no reads.
+     */
+    private static final long OVERDUE_MS = 5_000;
+    /**
      * The most partitions in a request. The response arrives only when the last of its partitions has replicated the
      * marker.
      */
@@ -61,10 +66,12 @@ final class MarkerOutbox {
         final StatePartition owner;
         final String id;
         final TransactionMetadata outcome;
+        final long queuedMs;
         /** How many of its partitions have no marker yet. */
         int unmarked;
 
-        EndedTransaction(StatePartition owner, String id, TransactionMetadata outcome) {
+        EndedTransaction(StatePartition owner, String id, TransactionMetadata outcome, long queuedMs) {
+            this.queuedMs = queuedMs;
             this.owner = owner;
             this.id = id;
             this.outcome = outcome;
@@ -112,7 +119,7 @@ final class MarkerOutbox {
 
     /** @param outcome the prepared commit or abort, which is replicated */
     void add(StatePartition owner, String id, TransactionMetadata outcome) {
-        EndedTransaction transaction = new EndedTransaction(owner, id, outcome);
+        EndedTransaction transaction = new EndedTransaction(owner, id, outcome, tasks.nowMs());
         outcome.partitions().forEach(partition -> ready.add(new PendingMarker(transaction, partition)));
         if (outcome.partitions().isEmpty()) {
             listener.onAllMarked(owner, id, outcome);
@@ -227,6 +234,10 @@ final class MarkerOutbox {
             backlog.sent.clear();
             if (failure == null) {
                 sent.forEach(pending -> onResponse(pending, errors));
+                sent.stream()
+                        .filter(pending -> isOverdue(pending) && paused.contains(pending))
+                        .collect(Collectors.groupingBy(pending -> pending.partition.topic()))
+                        .forEach(this::lookUp);
             } else {
                 LOG.debug("WriteTxnMarkers to broker {} failed; retrying {} markers", broker, sent.size(), failure);
                 sent.forEach(this::pause);
@@ -284,6 +295,10 @@ final class MarkerOutbox {
         }
     }
 
+    private boolean isOverdue(PendingMarker pending) {
+        return tasks.nowMs() - pending.transaction.queuedMs >= OVERDUE_MS;
+    }
+
     private void pause(PendingMarker pending) {
         if (paused.isEmpty()) {
             tasks.after(RETRY_BACKOFF.backoff(pausesSinceUpdate++), this::resume);
@@ -301,7 +316,8 @@ final class MarkerOutbox {
         }
         Set<TopicPartition> partitions =
                 markers.stream().map(PendingMarker::partition).collect(Collectors.toSet());
-        tasks.when(leaders.deletedAmong(topic, partitions), (deleted, failure) -> {
+        boolean trustsMetadata = markers.stream().noneMatch(this::isOverdue);
+        tasks.when(leaders.deletedAmong(topic, partitions, trustsMetadata), (deleted, failure) -> {
             tasks.after(LOOKUP_INTERVAL_MS, () -> lookedUp.remove(topic));
             if (failure != null) {
                 LOG.debug("Failed to check whether topic {} is deleted; its markers stay queued", topic, failure);

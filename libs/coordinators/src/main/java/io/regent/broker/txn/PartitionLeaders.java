@@ -13,6 +13,9 @@ public interface PartitionLeaders {
     /**
      * Those of a topic's partitions that are deleted or being deleted, at some time after this call. A partition that
      * is missing from this broker's metadata may still exist, so this reads ZooKeeper.
+     *
+     * @param trustsMetadata whether a partition that the metadata has is assumed to exist, which saves the read
      */
-    CompletableFuture<Set<TopicPartition>> deletedAmong(String topic, Set<TopicPartition> partitions);
+    CompletableFuture<Set<TopicPartition>> deletedAmong(
+            String topic, Set<TopicPartition> partitions, boolean trustsMetadata);
 }

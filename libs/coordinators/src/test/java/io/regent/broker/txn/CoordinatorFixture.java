@@ -256,10 +256,13 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
     }
 
     @Override
-    public CompletableFuture<Set<TopicPartition>> deletedAmong(String topic, Set<TopicPartition> partitions) {
+    public CompletableFuture<Set<TopicPartition>> deletedAmong(
+            String topic, Set<TopicPartition> partitions, boolean trustsMetadata) {
         lookUps.add(topic);
-        Set<TopicPartition> found =
-                partitions.stream().filter(deleted::contains).collect(Collectors.toSet());
+        Set<TopicPartition> found = partitions.stream()
+                .filter(deleted::contains)
+                .filter(partition -> !trustsMetadata || !leaders.containsKey(partition))
+                .collect(Collectors.toSet());
         return zooKeeper.thenApply(returned -> found);
     }
 }

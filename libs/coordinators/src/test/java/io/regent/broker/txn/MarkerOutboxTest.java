@@ -229,6 +229,23 @@ class MarkerOutboxTest {
     }
 
     @Test
+    void aRefusedMarkerIsGivenUpIfThisBrokerHasMissedTheDeletionOfItsTopic() {
+        coordinator.deleted.add(ORDERS);
+        commit("of the deleted topic", ORDERS);
+        commit("of a live topic", STOCK);
+        coordinator.answerMarkers(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(coordinator.lookUps).as("reads during a usual failover").isEmpty();
+
+        for (int retry = 0; retry < 3; retry++) {
+            coordinator.pass(5_000);
+            coordinator.answerMarkers(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        }
+
+        assertThat(isComplete("of the deleted topic")).isTrue();
+        assertThat(isComplete("of a live topic")).isFalse();
+    }
+
+    @Test
     void aDeletionThatWasReadEarlierDoesNotCountForANewTopicOfTheSameName() {
         coordinator.leaders.clear();
         coordinator.deleted.add(ORDERS);

@@ -165,7 +165,8 @@ final class SimBroker implements StateLog, PartitionLeaders {
     }
 
     @Override
-    public CompletableFuture<Set<TopicPartition>> deletedAmong(String topic, Set<TopicPartition> partitions) {
+    public CompletableFuture<Set<TopicPartition>> deletedAmong(
+            String topic, Set<TopicPartition> partitions, boolean trustsMetadata) {
         return CompletableFuture.completedFuture(partitions.stream()
                 .filter(partition -> world.fault == SimBreak.UNKNOWN_IS_DELETED || !world.hasPartition(partition))
                 .collect(Collectors.toSet()));

@@ -69,6 +69,8 @@
   <logger name="io.regent.kafka4.common" level="${regent.log.level.libraries:-WARN}"/>
   <!-- Logs a line for each partition of __consumer_offsets, even if there is nothing to unload. -->
   <logger name="org.apache.kafka.coordinator.group.runtime" level="${regent.log.level.libraries:-WARN}"/>
+  <!-- Reports tombstones that are only computed. The coordinator logs those that it writes. -->
+  <logger name="io.regent.kafka4.coordinator.group.GroupCoordinatorShard" level="${regent.log.level.libraries:-WARN}"/>
   <!-- A line for each producer snapshot that is read, written or deleted: thousands at a start or stop. -->
   <logger name="org.apache.kafka.storage.internals.log.ProducerStateManager" level="${regent.log.level.libraries:-WARN}"/>
   <logger name="org.apache.kafka.storage.internals.log.SnapshotFile" level="${regent.log.level.libraries:-WARN}"/>

@@ -246,7 +246,7 @@ public final class BrokerAssembly {
         RemoteCluster remote = remoteCluster(self, channel, configuration);
         UnannouncedTopics unannounced = new UnannouncedTopics(metadata, initial.topics());
         Coordinators coordinators = startCoordinators(
-                self, initial, replicas, remote, sensors, new MetadataGroupContext(metadata, unannounced, authorizer));
+                self, initial, replicas, remote, sensors, groupContext(self, unannounced, authorizer));
         followGroupSettings(configuration, coordinators.groups().settings());
         coordinating.complete(coordinators);
         startGroupConversions(self, features, coordinators.groups());
@@ -637,6 +637,14 @@ public final class BrokerAssembly {
         if (config.hasBrokerRole()) {
             configuration.feeds().groupSettings(settings);
         }
+    }
+
+    private GroupContext groupContext(Member self, UnannouncedTopics unannounced, Optional<Authorizer> authorizer) {
+        return new MetadataGroupContext(
+                metadata,
+                unannounced,
+                authorizer,
+                names -> self.cluster().znodes().remainingTopics(names, config.deleteTopicEnable()));
     }
 
     private Coordinators startCoordinators(

@@ -1,5 +1,9 @@
 package io.regent.broker.coordination;
 
+import static org.apache.kafka.common.internals.Topic.GROUP_METADATA_TOPIC_NAME;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.regent.broker.group.GroupContext;
 import io.regent.broker.group.convert.TopicSnapshot;
 import io.regent.broker.metadata.BrokerMetadata;
@@ -8,16 +12,23 @@ import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
 import io.regent.broker.metadata.UnannouncedTopics;
+import io.regent.metadata.TopicId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /** The metadata cache as the group coordinator reads it. No topic is copied. Any thread may call it. */
 public record MetadataGroupContext(
-        MetadataCache metadata, UnannouncedTopics unannounced, Optional<Authorizer> authorizer)
+        MetadataCache metadata,
+        UnannouncedTopics unannounced,
+        Optional<Authorizer> authorizer,
+        Function<Set<String>, CompletableFuture<Map<String, TopicId>>> zooKeeper)
         implements GroupContext {
 
     @Override
@@ -38,6 +49,20 @@ public record MetadataGroupContext(
     @Override
     public boolean awaitsTopics() {
         return !unannounced.isEmpty();
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Uuid>> remainingTopics(Set<String> names) {
+        return zooKeeper
+                .apply(Sets.union(names, Set.of(GROUP_METADATA_TOPIC_NAME)))
+                .thenApply(found -> {
+                    // A ZooKeeper that has lost its data does not show that any topic was deleted.
+                    if (!found.containsKey(GROUP_METADATA_TOPIC_NAME)) {
+                        throw new IllegalStateException("ZooKeeper lacks the topic " + GROUP_METADATA_TOPIC_NAME);
+                    }
+                    return Maps.transformValues(
+                            found, id -> new Uuid(id.mostSignificantBits(), id.leastSignificantBits()));
+                });
     }
 
     private record SnapshotView(MetadataSnapshot snapshot) implements TopicSnapshot {

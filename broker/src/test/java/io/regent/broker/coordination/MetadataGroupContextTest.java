@@ -2,14 +2,18 @@ package io.regent.broker.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.regent.broker.group.GroupContext;
 import io.regent.broker.group.convert.TopicSnapshot;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
+import io.regent.metadata.TopicId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataBroker;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
@@ -22,8 +26,22 @@ class MetadataGroupContextTest {
     private static final Map<String, Uuid> IDS = Map.of("a", new Uuid(7, 1), "b", new Uuid(7, 2));
 
     private final MetadataCache metadata = new MetadataCache();
-    private final GroupContext context =
-            new MetadataGroupContext(metadata, new UnannouncedTopics(metadata, IDS.keySet()), Optional.empty());
+    private final Map<String, TopicId> stored = new HashMap<>();
+    private final GroupContext context = new MetadataGroupContext(
+            metadata,
+            new UnannouncedTopics(metadata, IDS.keySet()),
+            Optional.empty(),
+            names -> CompletableFuture.completedFuture(Maps.filterKeys(stored, names::contains)));
+
+    @Test
+    void aZooKeeperThatHasLostItsTopicsShowsNoDeletion() {
+        assertThat(context.remainingTopics(IDS.keySet())).isCompletedExceptionally();
+
+        stored.putAll(Map.of("__consumer_offsets", TopicId.NONE, "a", new TopicId(7, 1)));
+        assertThat(context.remainingTopics(IDS.keySet()).join())
+                .containsEntry("a", IDS.get("a"))
+                .doesNotContainKey("b");
+    }
 
     @Test
     void listenersSeeWhetherTopicsAreStillAwaited() {

@@ -2,6 +2,7 @@ package io.regent.broker.coordination;
 
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.api.records.ProduceHandler;
@@ -19,6 +20,7 @@ import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.control.TestBroker;
 import io.regent.broker.standby.StandbyLogs;
 import io.regent.broker.txn.ProducerIds;
+import io.regent.metadata.TopicId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -107,7 +109,10 @@ final class TransactionalBroker implements AutoCloseable {
                 metrics,
                 new MetricsRegistry(),
                 new MetadataGroupContext(
-                        new MetadataCache(), new UnannouncedTopics(new MetadataCache(), List.of()), Optional.empty()));
+                        new MetadataCache(),
+                        new UnannouncedTopics(new MetadataCache(), List.of()),
+                        Optional.empty(),
+                        names -> CompletableFuture.completedFuture(Maps.toMap(names, name -> TopicId.NONE))));
         groups.start(() -> 1);
         transactions = new TransactionService(
                 config,

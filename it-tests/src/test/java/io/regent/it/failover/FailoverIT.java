@@ -3,15 +3,23 @@ package io.regent.it.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.admin.connect.ActiveController;
+import io.regent.admin.connect.BrokerProbe;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.process.ProcessState;
 import io.regent.local.process.Signal;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.requests.DeleteTopicsRequest;
+import org.apache.kafka.common.requests.DeleteTopicsResponse;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +32,8 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class FailoverIT {
 
+    private static final String OFFSETS = "__consumer_offsets";
+    private static final String GROUP = "readers";
     private static final AtomicInteger TOPICS = new AtomicInteger();
 
     @AutoClose
@@ -111,6 +121,58 @@ class FailoverIT {
         assertThat(cluster.local().stateOf(NodeName.broker(first.brokerId()))).isEqualTo(ProcessState.RUNNING);
         load.awaitMore(500);
         load.stopAndVerify();
+    }
+
+    @Test
+    void topicsThatAreDeletedWhileTheCoordinatorIsPausedLoseTheirOffsets() throws Exception {
+        List<Integer> brokers = cluster.controllerFirst();
+        int coordinator = brokers.getLast();
+        cluster.create(ItCluster.placed(OFFSETS, Collections.nCopies(5, brokers.reversed())));
+        List<NewTopic> deleted = List.of(
+                ItCluster.placed("with-replica", List.of(brokers)),
+                ItCluster.placed("without-replica", List.of(brokers.subList(0, 2))));
+        List<String> names = deleted.stream().map(NewTopic::name).toList();
+        commitAnOffset(topic);
+        for (NewTopic each : deleted) {
+            cluster.create(each);
+            commitAnOffset(each.name());
+        }
+
+        cluster.signal(coordinator, Signal.STOP);
+        // An admin client could wait for the paused broker until that is replaced.
+        try (BrokerProbe controller = cluster.probe(NodeName.broker(brokers.getFirst()))) {
+            var request = new DeleteTopicsRequestData().setTopicNames(names);
+            controller.send(new DeleteTopicsRequest.Builder(request), DeleteTopicsResponse.class);
+            cluster.awaitState("another coordinator", OFFSETS, state -> state.leader() != coordinator);
+        } finally {
+            cluster.signal(coordinator, Signal.CONT);
+        }
+        awaitFullIsr();
+        for (NewTopic each : deleted) {
+            cluster.awaitDeleted(each.name());
+            cluster.create(each);
+        }
+
+        assertThat(topicsWithOffsets()).containsExactly(topic);
+        commitAnOffset("with-replica");
+        cluster.electPreferredLeaders(OFFSETS);
+        assertThat(topicsWithOffsets()).containsExactlyInAnyOrder(topic, "with-replica");
+    }
+
+    private static void commitAnOffset(String topic) throws Exception {
+        try (Admin admin = cluster.admin()) {
+            admin.alterConsumerGroupOffsets(GROUP, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(100)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private static List<String> topicsWithOffsets() throws Exception {
+        try (Admin admin = cluster.admin()) {
+            return admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get().keySet().stream()
+                    .map(TopicPartition::topic)
+                    .toList();
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.controller.zk.shared.EntityConfigs;
+import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.ConfigZnode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -126,6 +128,23 @@ class ZooKeeperSessionTest {
                 .isEqualTo(2);
         assertThat(get(znodes.remainingPartitions("kept", true))).isEqualTo(2);
         assertThat(get(znodes.remainingPartitions("recreated", true))).isEqualTo(2);
+    }
+
+    @Test
+    void aRemainingTopicHasAnIdOnlyIfItWasCreatedWithIt() throws Exception {
+        ClusterZnodes znodes = znodes("a");
+        get(znodes.createRoots());
+        TopicId id = new TopicId(7, 1);
+        String content = "{\"version\":3,\"topic_id\":\"" + id + "\",\"partitions\":{\"0\":[1]}}";
+        for (String topic : List.of("new", "marked", "rewritten")) {
+            zk.create("/brokers/topics/" + topic, content);
+        }
+        zk.create("/brokers/topics/damaged", "garbage");
+        zk.create("/admin/delete_topics/marked", null);
+        zk.set("/brokers/topics/rewritten", content);
+
+        assertThat(get(znodes.remainingTopics(Set.of("new", "marked", "rewritten", "damaged", "gone", ".."), true)))
+                .isEqualTo(Map.of("new", id, "rewritten", TopicId.NONE, "damaged", TopicId.NONE));
     }
 
     @Test

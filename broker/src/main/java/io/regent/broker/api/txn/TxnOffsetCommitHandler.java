@@ -4,6 +4,7 @@ import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.coordination.TransactionVerifier;
 import io.regent.broker.group.GroupRequests;
+import io.regent.broker.group.convert.TopicSnapshot;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.Access;
@@ -93,6 +94,7 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
         TopicPartition offsets = new TopicPartition(
                 Topic.GROUP_METADATA_TOPIC_NAME, groups.partitionFor(String.valueOf(data.groupId())));
         ProducerIdAndEpoch producer = new ProducerIdAndEpoch(data.producerId(), data.producerEpoch());
+        TopicSnapshot accepted = groups.topics();
         return verifier.verify(data.transactionalId(), producer, Map.of(offsets, 0))
                 .thenCompose(verified -> {
                     // A commit that the producer has repeated or abandoned must not join its next transaction.
@@ -101,6 +103,7 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
                             ? groups.commitInTransaction(
                                             request.context(),
                                             data,
+                                            accepted,
                                             verified.guards().getOrDefault(offsets, VerificationGuard.SENTINEL))
                                     .thenApply(TxnOffsetCommitHandler::afterVerification)
                             : CompletableFuture.completedFuture(TxnOffsetCommitRequest.getErrorResponse(

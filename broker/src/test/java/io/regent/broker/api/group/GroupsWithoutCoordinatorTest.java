@@ -2,6 +2,7 @@ package io.regent.broker.api.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.api.routing.ApiRouter;
@@ -15,6 +16,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.Request;
 import io.regent.broker.standby.StandbyLogs;
+import io.regent.metadata.TopicId;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -101,7 +103,10 @@ class GroupsWithoutCoordinatorTest {
                 new Metrics(),
                 new MetricsRegistry(),
                 new MetadataGroupContext(
-                        new MetadataCache(), new UnannouncedTopics(new MetadataCache(), List.of()), Optional.empty()));
+                        new MetadataCache(),
+                        new UnannouncedTopics(new MetadataCache(), List.of()),
+                        Optional.empty(),
+                        names -> CompletableFuture.completedFuture(Maps.toMap(names, name -> TopicId.NONE))));
         coordinator.start(() -> 1);
         MetadataCache metadata = new MetadataCache();
         ApiRouter.Builder builder = ApiRouter.builder();

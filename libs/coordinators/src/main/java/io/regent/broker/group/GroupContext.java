@@ -1,7 +1,11 @@
 package io.regent.broker.group;
 
 import io.regent.broker.group.convert.TopicSnapshot;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.authorizer.Authorizer;
 
 /** What the group coordinator knows of the cluster. Any thread may call it; no call blocks. */
@@ -18,6 +22,12 @@ public interface GroupContext {
 
     /** Whether a topic that existed at the broker's start has yet to be announced. */
     boolean awaitsTopics();
+
+    /**
+     * Reads which of these topics exist and are not being deleted, at some time after this call. Each has the id with
+     * which it was created, or the zero id if that is not certain.
+     */
+    CompletableFuture<Map<String, Uuid>> remainingTopics(Set<String> names);
 
     /** The authorizer that decides which topics a member's regular expression may match. */
     Optional<Authorizer> authorizer();

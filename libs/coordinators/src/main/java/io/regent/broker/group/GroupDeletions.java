@@ -1,7 +1,6 @@
 package io.regent.broker.group;
 
 import io.regent.broker.group.convert.Relocated;
-import io.regent.kafka4.common.Uuid;
 import io.regent.kafka4.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import io.regent.kafka4.common.message.OffsetDeleteRequestData;
 import io.regent.kafka4.common.message.OffsetDeleteResponseData;
@@ -10,14 +9,11 @@ import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordHelpers;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
-import io.regent.kafka4.coordinator.group.GroupCoordinatorShard.DeletedTopic;
 import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
 import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
 import io.regent.kafka4.coordinator.group.streams.StreamsCoordinatorRecordHelpers;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestContext;
 
@@ -101,22 +97,6 @@ final class GroupDeletions {
         return new CoordinatorResult<>(including(pending, deletion.records()), deletion.response());
     }
 
-    /** The tombstones of all offsets of deleted partitions. */
-    List<CoordinatorRecord> ofPartitions(Set<TopicPartition> deleted) {
-        List<DeletedTopic> topics = deleted.stream()
-                .map(TopicPartition::topic)
-                .distinct()
-                .map(name -> new DeletedTopic(Uuid.ZERO_UUID, name))
-                .toList();
-        return including(
-                        unreplicated.keys().stream(),
-                        groups.onTopicsDeleted(topics).records())
-                .stream()
-                .filter(tombstone -> tombstone.key() instanceof OffsetCommitKey key
-                        && deleted.contains(new TopicPartition(key.topic(), key.partition())))
-                .toList();
-    }
-
     /** The pending offsets come first: a group's tombstone must follow those of all its offsets. */
     private static List<CoordinatorRecord> including(Stream<OffsetCommitKey> pending, List<CoordinatorRecord> others) {
         return Stream.concat(pending.map(GroupDeletions::tombstone), others.stream())
@@ -124,7 +104,7 @@ final class GroupDeletions {
                 .toList();
     }
 
-    private static CoordinatorRecord tombstone(OffsetCommitKey key) {
+    static CoordinatorRecord tombstone(OffsetCommitKey key) {
         return GroupCoordinatorRecordHelpers.newOffsetCommitTombstoneRecord(key.group(), key.topic(), key.partition());
     }
 

@@ -7,12 +7,16 @@ import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.AbstractRecords;
 import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.Record;
+import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.common.utils.Time;
@@ -53,7 +57,9 @@ final class GroupLog {
 
     /** Appends all records in one batch, or none, and returns the offset of the first record. */
     long append(List<CoordinatorRecord> changes, short requiredAcks) {
-        return append(records(changes), config().recordVersion().value, requiredAcks);
+        byte magic = config().recordVersion().value;
+        MemoryRecords batch = batch(changes, records -> MemoryRecords.withRecords(magic, compression, records));
+        return appendBatch(batch, requiredAcks, VerificationGuard.SENTINEL);
     }
 
     /**
@@ -62,13 +68,24 @@ final class GroupLog {
      */
     long appendInTransaction(
             List<CoordinatorRecord> offsets, ProducerIdAndEpoch producer, VerificationGuard guard, short requiredAcks) {
-        MemoryRecords batch = MemoryRecords.withTransactionalRecords(
-                compression,
-                producer.producerId,
-                producer.epoch,
-                SEQUENCE_OF_COORDINATORS,
-                records(offsets).toArray(SimpleRecord[]::new));
+        MemoryRecords batch = batch(
+                offsets,
+                records -> MemoryRecords.withTransactionalRecords(
+                        compression, producer.producerId, producer.epoch, SEQUENCE_OF_COORDINATORS, records));
         return appendBatch(batch, requiredAcks, guard);
+    }
+
+    /** Offsets get their topic ids unless the log's format or its limits leave no room for headers. */
+    private MemoryRecords batch(List<CoordinatorRecord> changes, Function<SimpleRecord[], MemoryRecords> builder) {
+        LogConfig config = config();
+        if (config.recordVersion().value >= RecordBatch.MAGIC_VALUE_V2) {
+            MemoryRecords withIds =
+                    builder.apply(records(changes, OffsetTopicIds::headersOf).toArray(SimpleRecord[]::new));
+            if (withIds.sizeInBytes() <= Math.min(config.maxMessageSize(), config.segmentSize)) {
+                return withIds;
+            }
+        }
+        return builder.apply(records(changes).toArray(SimpleRecord[]::new));
     }
 
     /** Appends the marker that ends a transaction, and returns its offset. */
@@ -91,7 +108,8 @@ final class GroupLog {
         int start = 0;
         while (start < records.size()) {
             int end = endOfBatch(records, start, magic, config.maxMessageSize());
-            append(records.subList(start, end), magic, NO_ACKS);
+            SimpleRecord[] some = records.subList(start, end).toArray(SimpleRecord[]::new);
+            appendBatch(MemoryRecords.withRecords(magic, compression, some), NO_ACKS, VerificationGuard.SENTINEL);
             deletions.subList(start, end).forEach(written);
             start = end;
         }
@@ -109,11 +127,6 @@ final class GroupLog {
         return records.size();
     }
 
-    private long append(List<SimpleRecord> records, byte magic, short requiredAcks) {
-        MemoryRecords batch = MemoryRecords.withRecords(magic, compression, records.toArray(SimpleRecord[]::new));
-        return appendBatch(batch, requiredAcks, VerificationGuard.SENTINEL);
-    }
-
     private long appendBatch(MemoryRecords batch, short requiredAcks, VerificationGuard guard) {
         long startMs = metrics.nowMs();
         long firstOffset = partitions.append(partition, electedInEpoch, batch, requiredAcks, guard);
@@ -122,9 +135,17 @@ final class GroupLog {
     }
 
     private List<SimpleRecord> records(List<CoordinatorRecord> changes) {
+        return records(changes, change -> Record.EMPTY_HEADERS);
+    }
+
+    private List<SimpleRecord> records(List<CoordinatorRecord> changes, Function<CoordinatorRecord, Header[]> headers) {
         long nowMs = Time.SYSTEM.milliseconds();
         return changes.stream()
-                .map(change -> new SimpleRecord(nowMs, serde.serializeKey(change), serde.serializeValue(change)))
+                .map(change -> new SimpleRecord(
+                        nowMs,
+                        serde.serializeKey(change),
+                        serde.serializeValue(GroupRecords.readableByAll(change)),
+                        headers.apply(change)))
                 .toList();
     }
 

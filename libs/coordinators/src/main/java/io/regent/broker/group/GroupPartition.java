@@ -26,9 +26,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.RecordBatch;
@@ -43,6 +45,8 @@ import org.apache.kafka.server.util.FutureUtils;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The groups of one partition of {@code __consumer_offsets}, from an election of this broker until its resignation.
@@ -53,6 +57,8 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  * {@link GroupWriter} says when each kind of change takes effect, and which responses wait for followers.
  */
 final class GroupPartition {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupPartition.class);
+
     /**
      * The snapshot epoch at which the shard reads its newest state, and reports offsets of open transactions as
      * unstable.
@@ -61,6 +67,9 @@ final class GroupPartition {
 
     /** The interval at which a partition whose log is read checks whether its topics are announced. */
     static final long TOPICS_CHECK_MS = 20;
+
+    /** How long a fetch waits for {@link StaleOffsets}. The later responses of its connection wait as well. */
+    private static final long LOOKUP_WAIT_MS = 1_000;
 
     /**
      * What all partitions share.
@@ -93,12 +102,13 @@ final class GroupPartition {
     private final GroupTimers timers;
     private final GroupCoordinatorShard groups;
     private final GroupDeletions deletions;
+    private final StaleOffsets stale;
     private final GroupCounter counter;
     /**
      * Partitions that were deleted during the load, whose offsets are removed after it. The size of the cluster bounds
      * this set.
      */
-    private final Set<TopicPartition> deletedDuringLoad = new HashSet<>();
+    private final Set<StaleOffsets.Deletion> deletedDuringLoad = new HashSet<>();
 
     private StoredModernGroups stored = new StoredModernGroups();
 
@@ -131,6 +141,8 @@ final class GroupPartition {
         this.writer =
                 new GroupWriter(events, electedInEpoch, environment, groups, snapshots, timers, this::hasResigned);
         this.deletions = writer.deletions();
+        this.stale =
+                new StaleOffsets(environment, groups, writer.unreplicated(), this::submitIfActive, this::removeStale);
         this.counter = new GroupCounter(
                 groups,
                 environment.timer(),
@@ -162,6 +174,11 @@ final class GroupPartition {
     /** The open transactions that the loader fills. */
     OpenTransactions openTransactions() {
         return writer.openTransactions();
+    }
+
+    /** The topics of the offsets, which the loader reports. */
+    StaleOffsets staleOffsets() {
+        return stale;
     }
 
     /** The records of modern groups that the loader collects. */
@@ -229,10 +246,9 @@ final class GroupPartition {
         groups.onLoaded(topics);
         writer.updateMetrics();
         counter.count();
-        if (!deletedDuringLoad.isEmpty()) {
-            deleteOffsetsOf(deletedDuringLoad);
-            deletedDuringLoad.clear();
-        }
+        stale.announced(deletedDuringLoad);
+        deletedDuringLoad.clear();
+        stale.check();
         writer.deleteLeftovers(leftovers);
     }
 
@@ -338,7 +354,7 @@ final class GroupPartition {
 
     /** Commits offsets. They take effect, and the future completes, when the ISR has them. */
     <T> CompletableFuture<T> commit(Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> commit) {
-        return write(() -> writer.commit(commit.apply(groups)));
+        return write(() -> writer.commit(tracked(commit.apply(groups))));
     }
 
     /**
@@ -351,7 +367,12 @@ final class GroupPartition {
             Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> commit,
             ProducerIdAndEpoch producer,
             VerificationGuard guard) {
-        return write(() -> writer.commitInTransaction(commit.apply(groups), producer, guard));
+        return write(() -> writer.commitInTransaction(tracked(commit.apply(groups)), producer, guard));
+    }
+
+    private <T> CoordinatorResult<T, CoordinatorRecord> tracked(CoordinatorResult<T, CoordinatorRecord> commit) {
+        stale.committing(commit.records());
+        return commit;
     }
 
     /**
@@ -368,12 +389,31 @@ final class GroupPartition {
      * returned as UNSTABLE_OFFSET_COMMIT, which clients retry.
      */
     CompletableFuture<OffsetFetchResponseGroup> offsets(OffsetFetchRequestGroup request, boolean requireStable) {
-        return read(now -> {
-            if (requireStable) {
-                return withoutPendingCommits(groups.fetchOffsets(request, LATEST));
+        return write(() -> {
+            OffsetFetchResponseGroup found = fetch(request, requireStable);
+            Set<String> unsure = found.topics().stream()
+                    .map(topic -> topic.name())
+                    .filter(stale::concerns)
+                    .collect(Collectors.toSet());
+            if (unsure.isEmpty()) {
+                return CompletableFuture.completedFuture(found);
             }
-            return writer.withSnapshot(epoch -> groups.fetchOffsets(request, epoch));
+            return stale.checkBeforeFetch(request.groupId(), unsure)
+                    .map(lookup -> limited(lookup).thenCompose(done -> offsets(request, requireStable)))
+                    .orElseGet(() -> CompletableFuture.completedFuture(fetch(request, requireStable)));
         });
+    }
+
+    private static CompletableFuture<Void> limited(CompletableFuture<Void> lookup) {
+        return lookup.orTimeout(LOOKUP_WAIT_MS, TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(
+                        late -> CompletableFuture.failedFuture(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception()));
+    }
+
+    private OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, boolean requireStable) {
+        return requireStable
+                ? withoutPendingCommits(groups.fetchOffsets(request, LATEST))
+                : writer.withSnapshot(epoch -> groups.fetchOffsets(request, epoch));
     }
 
     private OffsetFetchResponseGroup withoutPendingCommits(OffsetFetchResponseGroup group) {
@@ -393,23 +433,29 @@ final class GroupPartition {
     }
 
     /** Removes the offsets of deleted partitions, including commits that are not replicated yet. */
-    void partitionsDeleted(List<TopicPartition> deleted) {
-        Set<TopicPartition> gone = new HashSet<>(deleted);
+    void partitionsDeleted(Set<StaleOffsets.Deletion> gone) {
         events.submit(() -> {
             if (state == CoordinatorState.LOADING || state == CoordinatorState.FAILED) {
                 deletedDuringLoad.addAll(gone);
             } else if (isActive()) {
-                deleteOffsetsOf(gone);
+                stale.announced(gone);
             }
         });
     }
 
-    private void deleteOffsetsOf(Set<TopicPartition> deleted) {
+    private void removeStale(Set<OffsetCommitKey> offsets) {
+        if (offsets.isEmpty()) {
+            return;
+        }
         counter.countSoon();
-        List<CoordinatorRecord> tombstones = deletions.ofPartitions(deleted);
-        writer.delete(tombstones);
-        writer.delete(tombstones.stream()
-                .map(tombstone -> ((OffsetCommitKey) tombstone.key()).group())
+        writer.delete(offsets.stream().map(GroupDeletions::tombstone).toList());
+        LOG.info(
+                "Removed {} offsets of the deleted topics {} from {}",
+                offsets.size(),
+                offsets.stream().map(OffsetCommitKey::topic).distinct().toList(),
+                id);
+        writer.delete(offsets.stream()
+                .map(OffsetCommitKey::group)
                 .distinct()
                 .flatMap(group -> deletions.ofUnused(group).stream())
                 .toList());
@@ -427,7 +473,13 @@ final class GroupPartition {
 
     /** Deletes a group without members and its offsets, including commits that are not replicated yet. */
     CompletableFuture<DeletableGroupResult> deleteGroup(RequestContext context, String group) {
-        return request(future -> future.complete(delete(deletions.ofGroup(context, group))));
+        return request(future -> {
+            DeletableGroupResult result = delete(deletions.ofGroup(context, group));
+            if (result.errorCode() == Errors.NONE.code()) {
+                LOG.info("Deleted the group {} and its offsets", group);
+            }
+            future.complete(result);
+        });
     }
 
     private <T> T delete(CoordinatorResult<T, CoordinatorRecord> deletion) {

@@ -14,12 +14,14 @@ import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
 import io.regent.kafka4.coordinator.group.generated.GroupMetadataValue;
 import io.regent.kafka4.server.common.ApiMessageAndVersion;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Record;
@@ -87,7 +89,7 @@ final class GroupRecordLoader {
         List<Parsed> parsed = new ArrayList<>();
         for (KeptRecord kept : compacted.records()) {
             try {
-                parsed.add(new Parsed(kept, serde.deserialize(kept.key(), kept.value())));
+                parsed.add(new Parsed(kept, parse(kept.key(), kept.value(), kept.headers())));
             } catch (UnknownRecordTypeException newer) {
                 // All records of this key are unknown.
             } catch (RuntimeException unreadable) {
@@ -97,6 +99,10 @@ final class GroupRecordLoader {
         records = compacted.records().size();
         skipped = records - parsed.size();
         return Optional.of(parsed);
+    }
+
+    private CoordinatorRecord parse(ByteBuffer key, ByteBuffer value, Header[] headers) {
+        return OffsetTopicIds.restore(serde.deserialize(key, value), headers);
     }
 
     private void replayKept(Parsed parsed) {
@@ -132,7 +138,7 @@ final class GroupRecordLoader {
                         batch.producerId(),
                         batch.producerEpoch(),
                         entry.offset(),
-                        keepingOffsets(serde.deserialize(entry.key(), entry.value())));
+                        keepingOffsets(parse(entry.key(), entry.value(), entry.headers())));
             }
         } catch (UnknownRecordTypeException newer) {
             // A newer version of Kafka wrote this record.
@@ -157,6 +163,7 @@ final class GroupRecordLoader {
         if (change.key() instanceof GroupMetadataKey key) {
             target.storedModernGroups().supersede(key.group());
         }
+        target.staleOffsets().loading(change);
         groups.replay(offset, producerId, producerEpoch, change);
         target.openTransactions().replay(producerId, change);
     }

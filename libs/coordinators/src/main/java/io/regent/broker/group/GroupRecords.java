@@ -9,7 +9,6 @@ import io.regent.kafka4.coordinator.group.generated.ConsumerGroupPartitionMetada
 import io.regent.kafka4.coordinator.group.generated.ConsumerGroupRegularExpressionKey;
 import io.regent.kafka4.coordinator.group.generated.ConsumerGroupTargetAssignmentMemberKey;
 import io.regent.kafka4.coordinator.group.generated.ConsumerGroupTargetAssignmentMetadataKey;
-import io.regent.kafka4.coordinator.group.generated.OffsetCommitValue;
 import io.regent.kafka4.coordinator.group.generated.StreamsGroupCurrentMemberAssignmentKey;
 import io.regent.kafka4.coordinator.group.generated.StreamsGroupMemberMetadataKey;
 import io.regent.kafka4.coordinator.group.generated.StreamsGroupMetadataKey;
@@ -57,10 +56,15 @@ final class GroupRecords {
                 || change.key() instanceof StreamsGroupTopologyKey;
     }
 
-    /** Converts a committed offset to a version that every supported Kafka reads. That version has no topic id. */
-    static CoordinatorRecord readableByAll(CoordinatorRecord commit) {
-        OffsetCommitValue value = ((OffsetCommitValue) commit.value().message()).setTopicId(Uuid.ZERO_UUID);
-        return CoordinatorRecord.record(commit.key(), new ApiMessageAndVersion(value, (short)
-                Math.min(commit.value().version(), OFFSET_VERSION)));
+    /**
+     * Copies a committed offset to a version that every supported Kafka reads. That version has no topic id. Other
+     * records are returned as they are.
+     */
+    static CoordinatorRecord readableByAll(CoordinatorRecord change) {
+        return OffsetTopicIds.offsetOf(change)
+                .map(offset -> new ApiMessageAndVersion(offset.duplicate().setTopicId(Uuid.ZERO_UUID), (short)
+                        Math.min(change.value().version(), OFFSET_VERSION)))
+                .map(value -> CoordinatorRecord.record(change.key(), value))
+                .orElse(change);
     }
 }

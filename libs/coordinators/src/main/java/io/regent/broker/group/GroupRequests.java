@@ -3,6 +3,7 @@ package io.regent.broker.group;
 import io.regent.broker.group.convert.ClassicMessages;
 import io.regent.broker.group.convert.GroupErrors;
 import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.convert.TopicSnapshot;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
@@ -148,11 +149,18 @@ public final class GroupRequests {
                 .toList();
     }
 
+    /**
+     * The topics that a commit which arrives now is meant for. They may be deleted and created again while it waits.
+     */
+    public TopicSnapshot topics() {
+        return cluster.topics();
+    }
+
     public CompletableFuture<OffsetCommitResponseData> commit(RequestContext context, OffsetCommitRequestData request) {
+        TopicSnapshot accepted = topics();
         return partitionOf(request.groupId())
                 .thenCompose(partition -> partition.commit(groups -> {
-                    var result = groups.commitOffset(
-                            Relocated.context(context), ClassicMessages.of(request, cluster.topics()));
+                    var result = groups.commitOffset(Relocated.context(context), ClassicMessages.of(request, accepted));
                     ClassicMessages.keepTimestamps(request, result.records());
                     return result;
                 }))
@@ -163,15 +171,19 @@ public final class GroupRequests {
     /**
      * Commits offsets in a transaction.
      *
+     * @param accepted the {@link #topics} when the request arrived
      * @param guard shows that the transaction's coordinator knows of the group's partition
      */
     public CompletableFuture<TxnOffsetCommitResponseData> commitInTransaction(
-            RequestContext context, TxnOffsetCommitRequestData request, VerificationGuard guard) {
+            RequestContext context,
+            TxnOffsetCommitRequestData request,
+            TopicSnapshot accepted,
+            VerificationGuard guard) {
         ProducerIdAndEpoch producer = new ProducerIdAndEpoch(request.producerId(), request.producerEpoch());
         return partitionOfNamed(request.groupId())
                 .thenCompose(partition -> partition.commitInTransaction(
                         groups -> groups.commitTransactionalOffset(
-                                Relocated.context(context), ClassicMessages.of(request, cluster.topics())),
+                                Relocated.context(context), ClassicMessages.of(request, accepted)),
                         producer,
                         guard))
                 .thenApply(ClassicMessages.to(TxnOffsetCommitResponseData::new))

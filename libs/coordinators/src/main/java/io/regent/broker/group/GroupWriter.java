@@ -180,8 +180,7 @@ final class GroupWriter {
             return CompletableFuture.completedFuture(result.response());
         }
         unreplicated.requireRoom();
-        List<CoordinatorRecord> offsets =
-                result.records().stream().map(GroupRecords::readableByAll).toList();
+        List<CoordinatorRecord> offsets = result.records();
         long firstOffset = append.applyAsLong(offsets);
         CompletableFuture<Void> replicated = new CompletableFuture<>();
         unreplicated.addOffsets(firstOffset, producer, offsets, replicated);
@@ -228,7 +227,7 @@ final class GroupWriter {
         CoordinatorResult<T, CoordinatorRecord> result =
                 timers.restoringOnFailure(() -> withSnapshot(before -> runAndAppendModern(operation, before)));
         if (!result.isAtomic()) {
-            delete(deletions.ofExpiry(result.records()));
+            expire(deletions.ofExpiry(result.records()));
         } else if (isOfClassicGroup(result)) {
             store(result.records(), result.appendFuture());
         } else if (!result.records().isEmpty()) {
@@ -300,6 +299,13 @@ final class GroupWriter {
         return !result.replayRecords()
                 && !result.records().isEmpty()
                 && result.records().stream().allMatch(change -> change.key() instanceof GroupMetadataKey);
+    }
+
+    private void expire(List<CoordinatorRecord> tombstones) {
+        if (!tombstones.isEmpty()) {
+            delete(tombstones);
+            LOG.info("Removed {} expired records of offsets and groups from {}", tombstones.size(), id);
+        }
     }
 
     /** Appends tombstones and applies them without waiting for replication. */

@@ -2,6 +2,7 @@ package io.regent.broker.group;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.yammer.metrics.core.MetricsRegistry;
+import io.regent.broker.group.convert.TopicSnapshot;
 import io.regent.broker.group.metrics.GroupMetrics;
 import io.regent.broker.group.metrics.RuntimeMetrics;
 import io.regent.broker.group.settings.GroupKeys;
@@ -24,6 +25,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -83,6 +85,9 @@ public final class LocalGroupCoordinator implements AutoCloseable {
      */
     private final ExecutorService background;
 
+    /** The metadata after the last update, which has the ids of the topics that the next one deletes. */
+    private final AtomicReference<TopicSnapshot> lastTopics;
+
     private final Map<Integer, LedPartition> led = new ConcurrentHashMap<>();
     private volatile int partitionCount;
     private volatile boolean active;
@@ -106,6 +111,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
             GroupContext context) {
         AbstractConfig config = settings.broker();
         this.timer = new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator"));
+        this.lastTopics = new AtomicReference<>(context.topics());
         this.logs = logs;
         this.standby = standby;
         this.config = settings.runtime();
@@ -365,10 +371,14 @@ public final class LocalGroupCoordinator implements AutoCloseable {
 
     /**
      * Removes the offsets that groups committed for deleted partitions. Later commits, for a topic that was created
-     * again, are kept.
+     * again, are kept. It must be called after every update of the metadata, even one that deletes nothing.
      */
-    public void onPartitionsDeleted(List<TopicPartition> deleted) {
-        if (!deleted.isEmpty()) {
+    public void onPartitionsDeleted(List<TopicPartition> partitions) {
+        TopicSnapshot before = lastTopics.getAndSet(environment.context().topics());
+        if (!partitions.isEmpty()) {
+            Set<StaleOffsets.Deletion> deleted = partitions.stream()
+                    .map(partition -> StaleOffsets.Deletion.of(partition, before))
+                    .collect(Collectors.toSet());
             // Commits that wait for a takeover were accepted while their topic still existed.
             waits.afterWaitingRequests(index -> partition(index).ifPresent(late -> late.partitionsDeleted(deleted)));
             partitions().forEach(groups -> groups.partitionsDeleted(deleted));

@@ -38,15 +38,15 @@ final class OffsetWriters {
         return writers.contains(key.group(), key);
     }
 
+    boolean contains(OffsetCommitKey key, long writer) {
+        return contains(key) && writers.get(key.group(), key).contains(writer);
+    }
+
     boolean containsGroup(String group) {
         return writers.containsRow(group);
     }
 
     List<OffsetCommitKey> keysOf(String group) {
         return List.copyOf(writers.row(group).keySet());
-    }
-
-    List<OffsetCommitKey> keys() {
-        return writers.cellSet().stream().map(Table.Cell::getColumnKey).toList();
     }
 }

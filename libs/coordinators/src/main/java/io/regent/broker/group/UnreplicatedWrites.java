@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 
@@ -57,6 +58,14 @@ final class UnreplicatedWrites {
     /** The offsets that take effect when all writes are replicated. Callers must not change the result. */
     OffsetWriters commits() {
         return commits;
+    }
+
+    /** The records of {@link #commits}. */
+    Stream<CoordinatorRecord> offsets() {
+        return writes.stream()
+                .flatMap(write -> write.offsets().stream())
+                .filter(pending -> commits.contains(pending.key(), pending.offset()))
+                .map(Pending::commit);
     }
 
     boolean isEmpty() {

@@ -1,26 +1,28 @@
 package io.regent.broker.standby;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.common.utils.Utils;
 
 /** The copy of a record. It has a producer only while its transaction is open. Immutable. */
 public final class KeptRecord {
-    /** The estimated heap of a record's or a header's objects, including the entry of a map. */
+    /** The estimated heap of a record's objects, including the entry of a map. */
     private static final int OVERHEAD_BYTES = 200;
 
     private final long offset;
     private final ProducerIdAndEpoch producer;
     private final byte[] key;
     private final byte[] value;
-    private final List<Header> headers;
+    /** The headers in one array, since every offset has one, and its objects would be as large as the rest. */
+    private final byte[] headers;
 
-    private KeptRecord(long offset, ProducerIdAndEpoch producer, byte[] key, byte[] value, List<Header> headers) {
+    private KeptRecord(long offset, ProducerIdAndEpoch producer, byte[] key, byte[] value, byte[] headers) {
         this.offset = offset;
         this.producer = producer;
         this.key = key;
@@ -29,13 +31,26 @@ public final class KeptRecord {
     }
 
     static KeptRecord copyOf(Record entry, ProducerIdAndEpoch producer) {
-        List<Header> headers = entry.headers().length == 0
-                ? List.of()
-                : Stream.of(entry.headers())
-                        .<Header>map(header -> new RecordHeader(header.key(), header.value()))
-                        .toList();
         return new KeptRecord(
-                entry.offset(), producer, Utils.toArray(entry.key()), Utils.toNullableArray(entry.value()), headers);
+                entry.offset(),
+                producer,
+                Utils.toArray(entry.key()),
+                Utils.toNullableArray(entry.value()),
+                pack(entry.headers()));
+    }
+
+    private static byte[] pack(Header[] headers) {
+        int size = 0;
+        for (Header header : headers) {
+            size += Type.COMPACT_STRING.sizeOf(header.key())
+                    + Type.COMPACT_NULLABLE_BYTES.sizeOf(Utils.wrapNullable(header.value()));
+        }
+        ByteBuffer packed = ByteBuffer.allocate(size);
+        for (Header header : headers) {
+            Type.COMPACT_STRING.write(packed, header.key());
+            Type.COMPACT_NULLABLE_BYTES.write(packed, Utils.wrapNullable(header.value()));
+        }
+        return packed.array();
     }
 
     KeptRecord committed() {
@@ -64,16 +79,19 @@ public final class KeptRecord {
     }
 
     public Header[] headers() {
-        return headers.toArray(Header[]::new);
+        List<Header> all = new ArrayList<>();
+        ByteBuffer packed = ByteBuffer.wrap(headers);
+        while (packed.hasRemaining()) {
+            String name = (String) Type.COMPACT_STRING.read(packed);
+            all.add(new RecordHeader(
+                    name, Utils.toNullableArray((ByteBuffer) Type.COMPACT_NULLABLE_BYTES.read(packed))));
+        }
+        return all.toArray(Header[]::new);
     }
 
     long heapBytes() {
         // A map keeps the key of the first record when a later one replaces it.
-        long bytes = OVERHEAD_BYTES + 2 * length(key) + length(value);
-        for (Header header : headers) {
-            bytes += OVERHEAD_BYTES + length(header.value()) + header.key().length();
-        }
-        return bytes;
+        return OVERHEAD_BYTES + 2 * length(key) + length(value) + length(headers);
     }
 
     private static long length(byte[] bytes) {

@@ -8,6 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.authorizer.Authorizer;
 
@@ -33,6 +36,10 @@ final class FakeTopics implements GroupContext {
     private final List<Runnable> listeners = new ArrayList<>();
     private volatile Snapshot current = new Snapshot(Map.of(), Map.of(), Map.of());
 
+    /** Unless a test replaces it, ZooKeeper has every topic. */
+    volatile Function<Set<String>, CompletableFuture<Map<String, Uuid>>> zooKeeper =
+            names -> CompletableFuture.completedFuture(Maps.toMap(names, name -> Uuid.ZERO_UUID));
+
     /** Each partition is on brokers 1 and 2, and each broker is in a rack of its own. */
     void announce(String name, Uuid id, int partitions, int... live) {
         announce(Map.of(id, name), partitions, live);
@@ -43,6 +50,16 @@ final class FakeTopics implements GroupContext {
         names.forEach((id, name) -> byName.put(name, new OneTopic(name, id, partitions)));
         current = new Snapshot(byName, names, Maps.toMap(Ints.asList(live), broker -> Optional.of("rack-" + broker)));
         listeners.forEach(Runnable::run);
+    }
+
+    void forget() {
+        current = new Snapshot(Map.of(), Map.of(), current.racks());
+        listeners.forEach(Runnable::run);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Uuid>> remainingTopics(Set<String> names) {
+        return zooKeeper.apply(names);
     }
 
     @Override

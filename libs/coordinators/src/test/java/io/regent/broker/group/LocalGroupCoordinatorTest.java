@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -69,6 +70,7 @@ class LocalGroupCoordinatorTest {
     /** Longer than any test takes. */
     private static final int PATIENT_COMMIT_TIMEOUT_MS = 60_000;
 
+    private final FakeTopics topics = new FakeTopics();
     private LoggedPartitions partitions;
     private LocalGroupCoordinator coordinator;
 
@@ -321,6 +323,25 @@ class LocalGroupCoordinatorTest {
         int accepted = errorOf(later) == Errors.NONE ? 1 : 0;
         assertThat(committedOffset()).isEqualTo(-1);
         assertThat(fetch("later", false).topics()).hasSize(accepted);
+    }
+
+    @Test
+    void aCommitThatWaitsForALoadBelongsToTheTopicOfItsArrival() throws Exception {
+        topics.announce("events", new Uuid(7, 1), 1, 1);
+        coordinator.onPartitionsDeleted(List.of());
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        partitions.beforeRead = disk::join;
+        lead(1);
+
+        var commit = sendCommit(new JoinGroupResponseData().setGenerationId(-1), 42);
+        topics.forget();
+        coordinator.onPartitionsDeleted(List.of(new TopicPartition("events", 0)));
+        topics.announce("events", new Uuid(7, 2), 1, 1);
+        disk.complete(null);
+        awaitLoaded();
+
+        assertThat(errorOf(commit)).isIn(Errors.NONE, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+        assertThat(committedOffset()).isEqualTo(-1);
     }
 
     @Test
@@ -585,6 +606,7 @@ class LocalGroupCoordinatorTest {
                                         .setPartitions(List.of(new TxnOffsetCommitRequestPartition()
                                                 .setPartitionIndex(0)
                                                 .setCommittedOffset(offset))))),
+                        topics.topics(),
                         partitions.verify(PARTITION, producerId))
                 .get(10, TimeUnit.SECONDS)
                 .topics()
@@ -624,7 +646,7 @@ class LocalGroupCoordinatorTest {
                 LoggedPartitions.NO_STANDBY,
                 new Metrics(),
                 new MetricsRegistry(),
-                new FakeTopics());
+                topics);
         created.start(() -> partitionCount);
         return created;
     }

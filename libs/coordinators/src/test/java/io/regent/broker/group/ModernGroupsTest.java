@@ -114,6 +114,18 @@ class ModernGroupsTest {
     }
 
     @Test
+    void theAssignmentFollowsATopicThatWasCreatedAgainBetweenTwoCoordinators() {
+        int epoch = join(GROUP, "a").memberEpoch();
+        groups.resign();
+        groups.topics.announce(TOPIC, Uuid.randomUuid(), 3, 1, 2);
+        groups.elect();
+        groups.load();
+
+        var released = of(GROUP, "a", epoch).setTopicPartitions(List.of());
+        assertThat(partitionsOf(replicated(heartbeat(released)))).containsExactly(0, 1, 2);
+    }
+
+    @Test
     void aPluginThatWasCompiledAgainstKafkaAssigns() throws Exception {
         restartWith(Map.of(
                 "group.consumer.assignors", OnePartitionAssignor.class.getName() + ",range", "one.partition", "1"));

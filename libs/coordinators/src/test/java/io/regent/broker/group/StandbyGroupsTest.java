@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -89,6 +90,23 @@ class StandbyGroupsTest {
 
         assertThat(load(replica.standby)).isOne();
         assertThat(groups.offsets("a")).isEqualTo(Map.of(0, 101L));
+    }
+
+    @Test
+    void keptRecordsShowWhichOffsetsBelongToADeletedTopic() throws IOException {
+        Uuid live =
+                groups.topics.topics().topic(SteppedGroups.TOPIC).orElseThrow().id();
+        groups.topics.zooKeeper = names -> CompletableFuture.completedFuture(Map.of(SteppedGroups.TOPIC, live));
+        replica.append(commit("a", 0, 1));
+        replica.append(commitFor(Uuid.randomUuid(), 0), commitFor(live, 1));
+        replica.replicateAndRead();
+
+        assertThat(load(replica.standby)).isEqualTo(2);
+        assertThat(groups.offsets("a")).containsOnlyKeys(1);
+    }
+
+    private SimpleRecord commitFor(Uuid topic, int partition) {
+        return entry(key("a", partition), new OffsetCommitValue().setTopicId(Relocated.id(topic)));
     }
 
     @Test
@@ -177,7 +195,11 @@ class StandbyGroupsTest {
 
     private SimpleRecord entry(ApiMessage key, ApiMessage value) {
         var change = CoordinatorRecord.record(key, new ApiMessageAndVersion(value, (short) 0));
-        return new SimpleRecord(0, serde.serializeKey(change), serde.serializeValue(change));
+        return new SimpleRecord(
+                0,
+                serde.serializeKey(change),
+                serde.serializeValue(GroupRecords.readableByAll(change)),
+                OffsetTopicIds.headersOf(change));
     }
 
     private SimpleRecord tombstone(ApiMessage key) {

@@ -13,6 +13,7 @@ import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.PartitionLog;
+import io.regent.kafka4.common.Uuid;
 import io.regent.kafka4.common.message.JoinGroupRequestData;
 import io.regent.kafka4.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import io.regent.kafka4.common.message.JoinGroupRequestData.JoinGroupRequestProtocolCollection;
@@ -41,6 +42,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -213,6 +215,7 @@ public final class SteppedGroups implements AutoCloseable {
         var request = new OffsetCommitRequestData()
                 .setGroupId(group)
                 .setTopics(List.of(new OffsetCommitRequestTopic()
+                        .setTopicId(topicId())
                         .setName(TOPIC)
                         .setPartitions(indexes.mapToObj(index -> new OffsetCommitRequestPartition()
                                         .setPartitionIndex(index)
@@ -228,6 +231,7 @@ public final class SteppedGroups implements AutoCloseable {
                 .setGroupId(group)
                 .setProducerId(producerId)
                 .setTopics(List.of(new TxnOffsetCommitRequestTopic()
+                        .setTopicId(topicId())
                         .setName(TOPIC)
                         .setPartitions(List.of(new TxnOffsetCommitRequestPartition()
                                 .setPartitionIndex(partition)
@@ -239,6 +243,13 @@ public final class SteppedGroups implements AutoCloseable {
                         new ProducerIdAndEpoch(producerId, (short) 0),
                         partitions.verify(ID, producerId)),
                 GroupErrors::ofCommit);
+    }
+
+    private Uuid topicId() {
+        return topics.topics()
+                .topic(TOPIC)
+                .map(topic -> Relocated.id(topic.id()))
+                .orElse(Uuid.ZERO_UUID);
     }
 
     CompletableFuture<Errors> end(long producerId, TransactionResult result) {
@@ -319,7 +330,8 @@ public final class SteppedGroups implements AutoCloseable {
     }
 
     void deletePartition(int partition) {
-        groups.partitionsDeleted(List.of(new TopicPartition(TOPIC, partition)));
+        groups.partitionsDeleted(
+                Set.of(StaleOffsets.Deletion.of(new TopicPartition(TOPIC, partition), topics.topics())));
     }
 
     /** The committed offsets of the group, by partition. */

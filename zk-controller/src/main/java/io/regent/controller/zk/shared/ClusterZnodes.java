@@ -1,6 +1,7 @@
 package io.regent.controller.zk.shared;
 
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ClusterIdZnode;
@@ -22,8 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Reads and writes the znodes that a broker uses besides its registration, over the node's session.
@@ -177,15 +181,47 @@ public final class ClusterZnodes {
      * @param deletionEnabled {@code delete.topic.enable}; if false, the controller ignores a mark for deletion
      */
     public CompletableFuture<Integer> remainingPartitions(String topic, boolean deletionEnabled) {
-        List<String> paths = List.of(TopicZnode.path(topic), DeleteTopicsZnode.path(topic));
         return RetriedCall.call(
                 session,
                 handle -> handle.sync(TopicZnode.PARENT)
-                        .thenCompose(synced -> handle.readAll(paths))
-                        .thenApply(read -> read.getFirst()
-                                .filter(found -> !deletionEnabled || !isMarked(found, read.getLast()))
-                                .map(found -> partitionCount(topic, found))
-                                .orElse(0)));
+                        .thenCompose(synced -> remaining(handle, topic, deletionEnabled))
+                        .thenApply(read ->
+                                read.map(found -> partitionCount(topic, found)).orElse(0)));
+    }
+
+    /**
+     * Those of these topics that remain, in the sense of {@link #remainingPartitions}. Each has the id with which it
+     * was created, or {@link TopicId#NONE} if that is not certain.
+     */
+    public CompletableFuture<Map<String, TopicId>> remainingTopics(Set<String> topics, boolean deletionEnabled) {
+        List<String> names = topics.stream().filter(Topic::isValid).toList();
+        return RetriedCall.call(
+                session,
+                handle -> handle.sync(TopicZnode.PARENT)
+                        .thenCompose(synced -> Calls.pipeline(
+                                names,
+                                session.settings().maxInFlight(),
+                                name -> remaining(handle, name, deletionEnabled)
+                                        .thenApply(read -> read.map(found -> Map.entry(name, firstId(name, found))))))
+                        .thenApply(read -> read.stream()
+                                .flatMap(Optional::stream)
+                                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
+    }
+
+    /** A topic can get another id without a deletion, after an old tool or controller has rewritten its znode. */
+    private static TopicId firstId(String topic, Znode znode) {
+        try {
+            return znode.version() == 0 ? TopicZnode.decode(topic, znode.data()).id() : TopicId.NONE;
+        } catch (BadZnodeException reportedByController) {
+            return TopicId.NONE;
+        }
+    }
+
+    private static CompletableFuture<Optional<Znode>> remaining(
+            ZkHandle handle, String topic, boolean deletionEnabled) {
+        return handle.readAll(List.of(TopicZnode.path(topic), DeleteTopicsZnode.path(topic)))
+                .thenApply(read ->
+                        read.getFirst().filter(found -> !deletionEnabled || !isMarked(found, read.getLast())));
     }
 
     /** A mark that is older than the topic was made for an earlier topic of the same name. */

@@ -34,7 +34,7 @@ public final class Relocated {
         return into;
     }
 
-    static Uuid id(org.apache.kafka.common.Uuid id) {
+    public static Uuid id(org.apache.kafka.common.Uuid id) {
         return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 

@@ -1,0 +1,45 @@
+package io.regent.broker.group;
+
+import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.convert.TopicSnapshot;
+import io.regent.kafka4.common.Uuid;
+import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
+import java.util.Optional;
+
+/**
+ * One of the topics that have had a name.
+ *
+ * @param id {@link OffsetTopicIds#NONE} if it is unknown which of them is meant
+ */
+record Incarnation(String name, Uuid id) {
+
+    static Incarnation of(String name, org.apache.kafka.common.Uuid id) {
+        return new Incarnation(name, OffsetTopicIds.orNone(Relocated.id(id)));
+    }
+
+    /** The topic of a committed offset; empty for tombstones and other records. */
+    static Optional<Incarnation> of(CoordinatorRecord change) {
+        return OffsetTopicIds.offsetOf(change)
+                .map(offset -> new Incarnation(
+                        ((OffsetCommitKey) change.key()).topic(), OffsetTopicIds.orNone(offset.topicId())));
+    }
+
+    static Optional<Incarnation> in(TopicSnapshot topics, String name) {
+        return topics.topic(name).map(topic -> of(name, topic.id()));
+    }
+
+    static Incarnation withoutId(String name) {
+        return new Incarnation(name, OffsetTopicIds.NONE);
+    }
+
+    boolean hasId() {
+        return !id.equals(OffsetTopicIds.NONE);
+    }
+
+    /** Whether this can be the topic that has the name now, if any has it. */
+    boolean mayBe(Optional<Incarnation> current) {
+        return current.filter(topic -> !hasId() || !topic.hasId() || equals(topic))
+                .isPresent();
+    }
+}

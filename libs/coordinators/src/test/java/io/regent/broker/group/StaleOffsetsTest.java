@@ -1,0 +1,253 @@
+package io.regent.broker.group;
+
+import static io.regent.broker.group.SteppedGroups.TOPIC;
+import static io.regent.broker.group.SteppedGroups.now;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.broker.group.convert.GroupErrors;
+import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.TransactionResult;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A deleted topic loses its offsets whatever its coordinator has missed, and a live topic never does. */
+class StaleOffsetsTest {
+    private static final String GROUP = "readers";
+    private static final Uuid OLD = new Uuid(7, 1);
+    private static final Uuid NEW = new Uuid(7, 2);
+    private static final Map<Integer, Long> COMMITTED = Map.of(0, 100L);
+
+    private final Deque<CompletableFuture<Map<String, Uuid>>> reads = new ArrayDeque<>();
+    private SteppedGroups groups;
+
+    @BeforeEach
+    void commitToTheOldTopic(@TempDir Path dir) {
+        groups = new SteppedGroups(dir, Map.of("message.max.bytes", "6000"));
+        groups.partitions.replicating = true;
+        groups.topics.zooKeeper = names -> {
+            reads.add(new CompletableFuture<>());
+            return reads.getLast();
+        };
+        announce(OLD);
+        succeeds(groups.commit(GROUP, 0, 100));
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        groups.close();
+    }
+
+    @Test
+    void aLoadRemovesTheOffsetsOfADeletedTopicFromTheLog() {
+        groups.topics.forget();
+        groups.reload();
+        reads.remove().complete(Map.of());
+        groups.reload();
+
+        assertThat(groups.states()).isEmpty();
+        assertThat(reads).isEmpty();
+    }
+
+    @Test
+    void aLoadAfterTheRecreationRemovesOnlyTheOffsetsOfTheOldTopic() {
+        announce(Uuid.ZERO_UUID);
+        succeeds(groups.commit(GROUP, 1, 1));
+        announce(NEW);
+        succeeds(groups.commit(GROUP, 2, 2));
+        groups.reload();
+        zooKeeperHas(NEW);
+
+        assertOffsetsBeforeAndAfterALoad(Map.of(1, 1L, 2, 2L));
+    }
+
+    @Test
+    void aCoordinatorThatHasMissedTheDeletionNeverReturnsTheOldOffset() {
+        groups.topics.zooKeeper = names -> CompletableFuture.completedFuture(Map.of(TOPIC, NEW));
+        announce(NEW);
+
+        assertOffsetsBeforeAndAfterALoad(Map.of());
+    }
+
+    @Test
+    void aUsualLoadAndAnAnnouncedDeletionDoNotReadZooKeeper() {
+        assertOffsetsBeforeAndAfterALoad(COMMITTED);
+        announceDeletion(OLD);
+
+        assertOffsetsBeforeAndAfterALoad(Map.of());
+        assertThat(reads).isEmpty();
+    }
+
+    @Test
+    void aTopicThatIsNotAnnouncedYetKeepsItsOffsetsAndIsReadOnce() {
+        groups.topics.forget();
+        groups.reload();
+        zooKeeperHas(OLD);
+
+        assertThat(groups.offsets(GROUP)).isEqualTo(COMMITTED);
+        assertThat(reads).isEmpty();
+    }
+
+    @Test
+    void aTopicWhoseIdMayHaveBeenRewrittenKeepsItsOffsetsUntilItIsDeleted() {
+        announce(NEW);
+        groups.reload();
+        zooKeeperHas(Uuid.ZERO_UUID);
+        assertThat(groups.offsets(GROUP)).isEqualTo(COMMITTED);
+
+        announceDeletion(NEW);
+        reads.remove().complete(Map.of());
+        assertOffsetsBeforeAndAfterALoad(Map.of());
+    }
+
+    @Test
+    void aCoordinatorThatLearnsOfTheDeletionLateKeepsTheOffsetsOfTheNewTopic() {
+        announce(NEW);
+        succeeds(groups.commit(GROUP, 0, 3));
+        announce(OLD);
+        groups.reload();
+        zooKeeperHas(NEW);
+        announceDeletion(OLD);
+        zooKeeperHas(NEW);
+        announce(NEW);
+
+        assertOffsetsBeforeAndAfterALoad(Map.of(0, 3L));
+    }
+
+    @Test
+    void anUnreplicatedCommitForTheNewTopicSurvivesTheLookup() {
+        groups.topics.forget();
+        groups.reload();
+        announce(NEW);
+        groups.partitions.replicating = false;
+        var commit = groups.commit(GROUP, 0, 3);
+        reads.remove().complete(Map.of());
+        assertThatAFetchMustBeRetried();
+        groups.replicate();
+
+        succeeds(commit);
+        assertOffsetsBeforeAndAfterALoad(Map.of(0, 3L));
+    }
+
+    @Test
+    void anOffsetWithoutAnIdIsRemovedWhileItsTopicIsGone() {
+        loadWithoutIdAndTopic();
+        reads.remove().complete(Map.of());
+
+        assertOffsetsBeforeAndAfterALoad(Map.of());
+    }
+
+    @Test
+    void aTopicWithoutAnIdThatAppearsDuringTheLookupKeepsItsOffsets() {
+        loadWithoutIdAndTopic();
+        announce(Uuid.ZERO_UUID);
+        succeeds(groups.commit(GROUP, 0, 3));
+        reads.remove().complete(Map.of());
+
+        assertOffsetsBeforeAndAfterALoad(Map.of(0, 3L));
+    }
+
+    @Test
+    void aCommitThatTheDeletionHasOvertakenIsRemoved() {
+        announceDeletion(OLD);
+        succeeds(groups.commit(GROUP, 0, 101));
+        reads.remove().complete(Map.of());
+        announce(NEW);
+
+        assertOffsetsBeforeAndAfterALoad(Map.of());
+    }
+
+    @Test
+    void anOpenTransactionLosesItsOffsetsOfTheOldTopic() {
+        succeeds(groups.commitInTransaction(1, GROUP, 1, 100));
+        announce(NEW);
+        groups.reload();
+        zooKeeperHas(NEW);
+        succeeds(groups.end(1, TransactionResult.COMMIT));
+
+        assertOffsetsBeforeAndAfterALoad(Map.of());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOpenTransactionKeepsItsOffsetOfTheNewTopic(TransactionResult result) {
+        announce(NEW);
+        succeeds(groups.commitInTransaction(1, GROUP, 0, 3));
+        groups.reload();
+        zooKeeperHas(NEW);
+        assertThatAFetchMustBeRetried();
+        succeeds(groups.end(1, result));
+
+        assertOffsetsBeforeAndAfterALoad(result == TransactionResult.COMMIT ? Map.of(0, 3L) : Map.of());
+    }
+
+    @Test
+    void withoutZooKeeperOnlyFetchesOfDoubtfulOffsetsAreRefusedUntilARetrySucceeds() {
+        groups.topics.forget();
+        groups.reload();
+        reads.remove().completeExceptionally(new IllegalStateException("unreachable"));
+
+        assertThat(groups.offsets("another group")).isEmpty();
+        assertThatAFetchMustBeRetried();
+        groups.expire(StaleOffsets.RETRY_MS);
+        zooKeeperHas(OLD);
+        assertThat(groups.offsets(GROUP)).isEqualTo(COMMITTED);
+    }
+
+    @Test
+    void aCommitThatFitsOnlyWithoutTopicIdsSucceeds() {
+        succeeds(groups.commit(GROUP, IntStream.range(0, 100), 1));
+        assertThat(now(groups.commit(GROUP, IntStream.range(0, 120), 1))).isEqualTo(Errors.INVALID_COMMIT_OFFSET_SIZE);
+    }
+
+    private void assertThatAFetchMustBeRetried() {
+        assertThat(groups.partition()
+                        .offsets(new OffsetFetchRequestGroup().setGroupId(GROUP).setTopics(null), false)
+                        .handle((found, failure) -> GroupErrors.of("OffsetFetch", failure)))
+                .succeedsWithin(Duration.ofMinutes(1))
+                .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    }
+
+    private void loadWithoutIdAndTopic() {
+        announce(Uuid.ZERO_UUID);
+        succeeds(groups.commit(GROUP, 0, 100));
+        groups.topics.forget();
+        groups.reload();
+    }
+
+    private void announce(Uuid id) {
+        groups.topics.announce(TOPIC, id, 3, 1, 2);
+    }
+
+    private void announceDeletion(Uuid id) {
+        groups.topics.forget();
+        groups.partition().partitionsDeleted(Set.of(new StaleOffsets.Deletion(Incarnation.of(TOPIC, id), 0)));
+    }
+
+    private void zooKeeperHas(Uuid id) {
+        reads.remove().complete(Map.of(TOPIC, id));
+    }
+
+    private static void succeeds(CompletableFuture<Errors> response) {
+        assertThat(now(response)).isEqualTo(Errors.NONE);
+    }
+
+    private void assertOffsetsBeforeAndAfterALoad(Map<Integer, Long> expected) {
+        assertThat(groups.offsets(GROUP)).isEqualTo(expected);
+        groups.reload();
+        assertThat(groups.offsets(GROUP)).isEqualTo(expected);
+    }
+}

@@ -29,16 +29,19 @@ final class Rounds {
 
     private final Setup setup;
     private final Dice dice;
+    private final Dice groupDice;
 
     /** Only Regent's brokers restart and move logs: the test is not about Kafka's own recovery. */
     private final List<Integer> regents;
 
     private final Map<String, Integer> threadCounts = new HashMap<>();
     private int emptyTopics;
+    private int rounds;
 
     Rounds(Setup setup) {
         this.setup = setup;
         this.dice = new Dice(setup.seed(), "faults");
+        this.groupDice = new Dice(setup.seed(), "groups");
         this.regents = Setup.BROKERS.stream()
                 .filter(broker -> !setup.runsKafka(broker))
                 .toList();
@@ -47,6 +50,10 @@ final class Rounds {
     List<Step> next() {
         int victim = dice.pick(Setup.BROKERS);
         List<Step> steps = new ArrayList<>();
+        // Even the shortest run has this once.
+        if (rounds++ == 0 || groupDice.chance(15)) {
+            steps.addAll(recreationDuringPause());
+        }
         if (dice.chance(20)) {
             steps.add(step("Delete and create " + Topic.RECREATED, Run::recreateTopic));
         }
@@ -73,6 +80,30 @@ final class Rounds {
         steps.add(new Step("Stall all links, and repair all disks", 1_200, Run::repairDisksBehindStalledLinks));
         steps.add(new Step("Repair all links", 0, Run::repairLinks));
         return steps;
+    }
+
+    private List<Step> recreationDuringPause() {
+        int victim = groupDice.pick(regents);
+        boolean atOnce = groupDice.chance(50);
+        return List.of(
+                new Step("Commit the offsets of the groups", 0, run -> {
+                    run.operator().electPreferredLeaders();
+                    run.offsets().prepare(victim);
+                }),
+                new Step(
+                        "Pause broker %d, and delete%s the topic of the groups"
+                                .formatted(victim, atOnce ? " and create" : ""),
+                        0,
+                        run -> {
+                            run.cluster().signal(victim, Signal.STOP);
+                            run.offsets().deleteTopic(victim, atOnce);
+                            run.awaitReplacement(victim);
+                        }),
+                new Step("Resume broker " + victim, 0, run -> run.cluster().signal(victim, Signal.CONT)),
+                new Step("Check the offsets in the new topic", 0, run -> {
+                    run.requireHealthy();
+                    run.offsets().checkNewTopic(victim);
+                }));
     }
 
     private List<Step> lossOfLeadership(int victim) {

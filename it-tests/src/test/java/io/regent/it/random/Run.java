@@ -27,6 +27,7 @@ public final class Run implements AutoCloseable {
     private final Admin admin;
     private final TopicAdmin topics;
     private final StoredStates states;
+    private final GroupOffsets offsets;
     private Traffic lasting;
     private Traffic recreated;
     private int recreations;
@@ -38,6 +39,7 @@ public final class Run implements AutoCloseable {
         this.admin = Admin.create(cluster.clientSettings(Map.of("metadata.max.age.ms", "1000")));
         this.topics = new TopicAdmin(admin, cluster, setup, journal);
         this.states = new StoredStates(cluster);
+        this.offsets = new GroupOffsets(cluster, setup, journal);
     }
 
     /** Begins new rounds for this long. A violation is thrown as an {@link AssertionError}. */
@@ -53,6 +55,7 @@ public final class Run implements AutoCloseable {
             play(rounds.next());
         }
         journal.require(topics::unfinishedReassignment);
+        offsets.audit();
         recreated.audit(topics);
         lasting.audit(topics);
     }
@@ -64,6 +67,10 @@ public final class Run implements AutoCloseable {
             step.action().applyTo(this);
             journal.pass(step.pauseMs());
         }
+        requireHealthy();
+    }
+
+    void requireHealthy() throws InterruptedException {
         processes().requireAllServing();
         journal.require(states::unhealthy);
     }
@@ -136,6 +143,10 @@ public final class Run implements AutoCloseable {
 
     Traffic traffic() {
         return lasting;
+    }
+
+    GroupOffsets offsets() {
+        return offsets;
     }
 
     Operator operator() {

@@ -59,6 +59,7 @@ public record Setup(
         settings.put("zookeeper.connection.timeout.ms", "120000");
         settings.put("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector");
         settings.put("auto.create.topics.enable", "false");
+        settings.put("offsets.topic.num.partitions", Integer.toString(GroupOffsets.COORDINATOR_PARTITIONS));
         settings.put("transaction.state.log.num.partitions", "2");
         settings.put("log.cleaner.backoff.ms", "2000");
         settings.put("log.cleaner.dedupe.buffer.size", "4194304");

@@ -50,6 +50,8 @@ record ClusterContents(
         Map<ClientQuotaEntity, Map<String, Double>> quotas,
         Map<String, List<ScramCredentialInfo>> users) {
 
+    private static final String MIN_ISR = "min.insync.replicas";
+
     /** What is set for all brokers, and for the first one. */
     private static final List<ConfigResource> BROKERS = List.of(
             new ConfigResource(ConfigResource.Type.BROKER, ""), new ConfigResource(ConfigResource.Type.BROKER, "1"));
@@ -110,19 +112,22 @@ record ClusterContents(
         topics.forEach(topic -> resources.add(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
         Map<ConfigResource, Map<String, String>> configs = new HashMap<>();
         admin.describeConfigs(resources).all().get().forEach((resource, config) -> configs.put(resource, set(config)));
+        // A move to Kafka 4 makes this key a dynamic default, so its value in force is compared instead.
+        configs.get(BROKERS.getFirst()).remove(MIN_ISR);
         return configs;
     }
 
     private static Map<String, String> set(Config config) {
         return config.entries().stream()
-                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                .filter(entry -> entry.name().equals(MIN_ISR)
+                        || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
                         || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG
                         || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG)
                 .filter(entry -> entry.value() != null)
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
-    private static Map<TopicPartition, List<String>> records(ItCluster cluster, Set<TopicPartition> partitions) {
+    static Map<TopicPartition, List<String>> records(ItCluster cluster, Set<TopicPartition> partitions) {
         Map<TopicPartition, List<String>> records = new HashMap<>();
         try (var consumer = new KafkaConsumer<>(
                 Map.<String, Object>copyOf(cluster.clientSettings()),

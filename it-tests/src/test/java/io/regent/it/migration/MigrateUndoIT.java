@@ -10,15 +10,19 @@ import io.regent.local.cluster.NodeName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.zookeeper.ZKUtil;
 import org.junit.jupiter.api.AutoClose;
@@ -31,10 +35,11 @@ import org.junit.jupiter.api.io.TempDir;
 class MigrateUndoIT {
     private static final int REGENT = 1;
     private static final int KAFKA = 2;
+    private static final int CONTROLLER = 3001;
     private static final String TOPIC = "orders";
     private static final String GROUP = "billing";
 
-    /** Apply first renames the two markers into place, and then the first meta.properties. */
+    /** Apply first renames the two journals into place, and then the first meta.properties. */
     private static final int SECOND_META_PROPERTIES = 4;
 
     @TempDir
@@ -71,6 +76,56 @@ class MigrateUndoIT {
         assertThat(logDirContents()).containsExactlyInAnyOrderEntriesOf(files);
         assertThat(znodeChanges()).isEqualTo(znodes);
         assertThat(migration.newProperties(KAFKA)).doesNotExist();
+        cluster.restore();
+        cluster.awaitIsr(TOPIC, 2);
+        assertThat(ClusterContents.read(cluster, Set.of(TOPIC), GROUP)).isEqualTo(contents);
+        write();
+    }
+
+    @Test
+    @Tag("long")
+    void theClusterStartsAsBeforeAfterAControllerHasRunAndTheBrokersHaveExitedEarly() throws Exception {
+        startAndFill();
+        try (Admin admin = cluster.admin()) {
+            admin.deleteRecords(Map.of(new TopicPartition(TOPIC, 0), RecordsToDelete.beforeOffset(2)))
+                    .all()
+                    .get();
+        }
+        ClusterContents contents = ClusterContents.read(cluster, Set.of(TOPIC), GROUP);
+        cluster.shutDown(KAFKA);
+        cluster.shutDown(REGENT);
+        Map<Path, Integer> files = logDirContents();
+        files.keySet().removeIf(file -> file.endsWith(".lock"));
+        try (OneStop migration = new OneStop(cluster, directory, List.of(), List.of(CONTROLLER))) {
+            migration.export().succeeded();
+            for (int node : migration.nodes()) {
+                migration.apply(node).succeeded();
+            }
+            migration.start(CONTROLLER);
+            try (Admin admin = Admin.create(Map.of("bootstrap.controllers", migration.addressOf(CONTROLLER)))) {
+                assertThat(admin.describeMetadataQuorum().quorumInfo()).succeedsWithin(OneStop.START_TIMEOUT);
+            }
+            for (int broker : List.of(REGENT, KAFKA)) {
+                Files.writeString(
+                        migration.newProperties(broker),
+                        "\nreplica.selector.class=Missing\n",
+                        StandardOpenOption.APPEND);
+                assertThat(migration.start(broker).onExit()).succeedsWithin(OneStop.START_TIMEOUT);
+                assertThat(cluster.local()
+                                .files()
+                                .logDir(NodeName.broker(broker), 1)
+                                .resolve("recovery-point-offset-checkpoint"))
+                        .hasContent("0\n0\n");
+            }
+            migration.kill(CONTROLLER);
+
+            for (int node : migration.nodes()) {
+                migration.undo(node).succeeded();
+            }
+        }
+
+        assertThat(logDirContents()).containsAllEntriesOf(files);
+        assertThat(directory.resolve("controller-" + CONTROLLER)).isEmptyDirectory();
         cluster.restore();
         cluster.awaitIsr(TOPIC, 2);
         assertThat(ClusterContents.read(cluster, Set.of(TOPIC), GROUP)).isEqualTo(contents);

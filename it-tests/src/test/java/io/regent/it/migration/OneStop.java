@@ -7,6 +7,7 @@ import io.regent.it.fixtures.Settings;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.node.NodeStarter;
+import io.regent.migration.Export;
 import io.regent.testing.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,8 +21,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 
 /**
@@ -31,6 +34,7 @@ import org.awaitility.Awaitility;
  */
 final class OneStop implements AutoCloseable {
     static final String KAFKA = "kafka-4";
+    static final String OLDEST_KAFKA = "kafka-4-oldest";
 
     /** On a busy machine, several JVMs of Kafka take minutes to start. */
     static final Duration START_TIMEOUT = ItCluster.TIMEOUT.multipliedBy(5);
@@ -40,6 +44,7 @@ final class OneStop implements AutoCloseable {
     private final List<String> jvmOptions;
     private final SortedMap<Integer, Integer> controllerPorts = new TreeMap<>();
     private final Map<Integer, Process> dedicated = new TreeMap<>();
+    private String kafka = KAFKA;
 
     /**
      * @param jvmOptions of the commands and the nodes
@@ -50,6 +55,16 @@ final class OneStop implements AutoCloseable {
         this.directory = directory;
         this.jvmOptions = jvmOptions;
         controllers.forEach(id -> controllerPorts.put(id, TestPorts.next()));
+    }
+
+    /** Chooses the peer to move to. */
+    OneStop to(String peer) {
+        kafka = peer;
+        return this;
+    }
+
+    String addressOf(int controller) {
+        return "127.0.0.1:" + controllerPorts.get(controller);
     }
 
     /** The ids of all brokers and controllers. */
@@ -105,6 +120,13 @@ final class OneStop implements AutoCloseable {
         return run(applyCommand(node));
     }
 
+    /** Lets Kafka try the new properties first, which takes another JVM. */
+    PeerProcess.Result applyWithTrial(int node) throws Exception {
+        List<String> command = new ArrayList<>(applyCommand(node));
+        command.add("--kafka-home=" + PeerProcess.libraries(kafka));
+        return run(command);
+    }
+
     PeerProcess.Result undo(int node) throws Exception {
         return run(command("undo", node));
     }
@@ -141,7 +163,7 @@ final class OneStop implements AutoCloseable {
     /** Starts Kafka 4 on the properties that {@link #apply} has written, and returns its process. */
     Process start(int node) {
         List<String> command = new ArrayList<>(
-                PeerProcess.builder(KAFKA, "kafka.Kafka", newProperties(node).toString())
+                PeerProcess.builder(kafka, "kafka.Kafka", newProperties(node).toString())
                         .command());
         command.addAll(1, jvmOptions);
         command.add(1, "-Dlog4j2.level=WARN");
@@ -152,9 +174,31 @@ final class OneStop implements AutoCloseable {
         return dedicated.get(node);
     }
 
+    /** Empties a broker's only log directory, and formats it. */
+    void replaceDisk(int broker) throws Exception {
+        Utils.delete(cluster.local().files().logDir(NodeName.broker(broker), 1).toFile());
+        PeerProcess.java(
+                        kafka,
+                        "kafka.tools.StorageTool",
+                        "format",
+                        "--config=" + newProperties(broker),
+                        "--cluster-id=" + Export.read(exportFile()).header().clusterId())
+                .succeeded();
+    }
+
     void awaitBrokers() {
+        awaitBrokers(cluster.local().brokers());
+    }
+
+    /** Starts these brokers, and waits until they serve. */
+    void serve(Integer... brokers) {
+        List.of(brokers).forEach(this::start);
+        awaitBrokers(Stream.of(brokers).map(NodeName::broker).toList());
+    }
+
+    private void awaitBrokers(List<NodeName> brokers) {
         new NodeReadiness(cluster.local(), ClientSettings.of(cluster.clientSettings()), START_TIMEOUT.toMillis())
-                .awaitBrokers(cluster.local().brokers());
+                .awaitBrokers(brokers);
     }
 
     void kill(int node) {

@@ -32,7 +32,8 @@ public final class Export {
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
     /**
-     * @param zxid also the end offset of the snapshot, so that KRaft can tell a later export from an earlier one
+     * @param zxid also the end offset of the snapshot, so that KRaft can tell a later export from an earlier one, and
+     *     the epoch of the brokers in it
      * @param fingerprint see {@link StoredCluster#fingerprint}
      * @param listenerSettings see {@link MetadataRecords#listenerSettings}
      */

@@ -3,12 +3,14 @@ package io.regent.migration;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import io.regent.broker.log.directory.DirectoryIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * The file that {@code apply} writes to each directory before it changes anything, and that {@code undo} deletes last.
@@ -19,9 +21,18 @@ import java.util.Optional;
  * @param properties the path of its new properties
  * @param propertiesHash of their content
  * @param formerIdentity the text of the directory's {@code meta.properties}; empty if it had none
+ * @param formerFiles by name, the text of a log directory's clean-shutdown marker and checkpoints
+ * @param marker the text of the clean-shutdown marker that {@code apply} writes
  */
 record Journal(
-        String export, int nodeId, String snapshot, String properties, String propertiesHash, String formerIdentity) {
+        String export,
+        int nodeId,
+        String snapshot,
+        String properties,
+        String propertiesHash,
+        String formerIdentity,
+        SortedMap<String, String> formerFiles,
+        String marker) {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
@@ -30,10 +41,16 @@ record Journal(
     }
 
     static Optional<Journal> read(Path directory) throws IOException {
+        if (!Files.exists(file(directory))) {
+            return Optional.empty();
+        }
         try {
-            return Files.exists(file(directory))
-                    ? Optional.of(JSON.readValue(Files.readAllBytes(file(directory)), Journal.class))
-                    : Optional.empty();
+            ObjectNode fields = JSON.readValue(Files.readAllBytes(file(directory)), ObjectNode.class);
+            if (!fields.has("marker")) {
+                // An earlier release has prepared the directory, and has left these files alone.
+                fields.put("marker", "").putObject("formerFiles");
+            }
+            return Optional.of(JSON.treeToValue(fields, Journal.class));
         } catch (JsonProcessingException e) {
             throw new IOException(file(directory) + " cannot be parsed", e);
         }

@@ -57,7 +57,7 @@ public final class LogChecks {
             }
         }
         checks.partitions.forEach((name, partition) -> {
-            if (partition.isr().contains(broker.id()) && !checks.found.containsKey(name)) {
+            if (Snapshot.inSync(partition).contains(broker.id()) && !checks.found.containsKey(name)) {
                 report.add(Problem.LOG_MISSING, name);
             }
         });

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
+import io.regent.admin.disk.BrokerProperties;
 import io.regent.broker.config.ListenerKey;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Feature;
@@ -14,6 +15,7 @@ import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.metadata.znode.GroupConfigZnode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
@@ -30,6 +33,7 @@ import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.ProducerIdsRecord;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -53,10 +57,12 @@ public final class MetadataRecords {
     static final byte GROUP_RESOURCE = 32;
 
     /**
-     * Every Kafka 4 can start with this metadata version, as after an upgrade from 3.9. The version supports SCRAM,
-     * tokens and several log directories.
+     * 4.3-IV0, which keeps older releases from starting. Their controller erases the eligible leader replicas of a
+     * partition when a broker reports the directory of its replica.
      */
-    private static final MetadataVersion METADATA_VERSION = MetadataVersion.IBP_3_9_IV0;
+    static final short METADATA_VERSION = 30;
+
+    private static final String ELIGIBLE_LEADERS = "eligible.leader.replicas.version";
 
     private static final Set<String> QUOTAS = Set.of(
             "producer_byte_rate",
@@ -85,12 +91,14 @@ public final class MetadataRecords {
             StoredCluster cluster, UnaryOperator<Map<String, String>> decrypt, StepReport report) {
         MetadataRecords result = new MetadataRecords(report);
         ClusterImage image = cluster.image();
-        result.addFeature(MetadataVersion.FEATURE_NAME, METADATA_VERSION.featureLevel());
+        result.addFeature(MetadataVersion.FEATURE_NAME, METADATA_VERSION);
+        result.addFeature(ELIGIBLE_LEADERS, (short) 1);
         image.features()
                 .content()
                 .ifPresent(features ->
                         features.active().forEach(feature -> result.addFeature(feature.key(), Feature.LEVEL)));
         image.topicNames().forEach(name -> result.addTopic(image.topic(name).orElseThrow()));
+        result.addRegistrations(cluster.zxid());
         cluster.configs()
                 .forEach((type, entities) ->
                         entities.forEach((name, config) -> result.addEntity(type, name, config, decrypt)));
@@ -104,6 +112,11 @@ public final class MetadataRecords {
                         .setBrokerEpoch(-1)
                         .setNextProducerId(block.last() + 1)));
         return result;
+    }
+
+    /** See {@link MinIsr}. */
+    public void unifyMinIsr(BrokerProperties old) {
+        MinIsr.unify(records, old, report);
     }
 
     public Snapshot snapshot() {
@@ -123,8 +136,11 @@ public final class MetadataRecords {
     }
 
     /**
-     * No broker is registered, so no partition has a leader. Removing a leader raises the epochs, as it does under any
-     * controller.
+     * No broker runs, so no partition has a leader. Removing a leader raises the epochs, as under any controller.
+     *
+     * <p>KRaft takes a broker out of all ISRs when it registers, so that only the last member could lead. The members
+     * are therefore eligible leader replicas (KIP-966). If none of them returns intact, KRaft elects the last known
+     * leader whatever its disk holds, so one is named only where no other replica could be truncated.
      */
     private void addTopic(TopicImage topic) {
         Uuid id = new Uuid(topic.id().mostSignificantBits(), topic.id().leastSignificantBits());
@@ -137,7 +153,10 @@ public final class MetadataRecords {
                     .setTopicId(id)
                     .setPartitionId(number)
                     .setReplicas(replicas.toList())
-                    .setIsr(state.isr().filter(replicas::contains).toList())
+                    .setDirectories(Collections.nCopies(replicas.size(), DirectoryId.MIGRATING))
+                    .setEligibleLeaderReplicas(
+                            state.isr().filter(replicas::contains).toList())
+                    .setLastKnownElr(replicas.size() == 1 ? replicas.toList() : List.of())
                     .setLeader(PartitionState.NO_LEADER)
                     .setLeaderRecoveryState((byte) state.recovery().code())
                     .setLeaderEpoch(state.leaderEpoch() + raise)
@@ -145,6 +164,21 @@ public final class MetadataRecords {
         }
         addSettings(
                 ConfigResource.Type.TOPIC.id(), topic.name(), Kafka4Keys.ofTopic(topic.name(), topic.config(), report));
+    }
+
+    /** A broker stays eligible only if its clean-shutdown markers have the epoch of its last registration. */
+    private void addRegistrations(long brokerEpoch) {
+        records.addAll(snapshot()
+                .all(PartitionRecord.class)
+                .flatMap(partition -> partition.eligibleLeaderReplicas().stream())
+                .distinct()
+                .sorted()
+                .map(id -> new RegisterBrokerRecord()
+                        .setBrokerId(id)
+                        .setBrokerEpoch(brokerEpoch)
+                        .setRack(null)
+                        .setFenced(true))
+                .toList());
     }
 
     private void addEntity(

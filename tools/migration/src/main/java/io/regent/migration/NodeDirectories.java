@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.regent.admin.disk.DirectoryLocks;
 import io.regent.admin.disk.DurableFiles;
 import io.regent.broker.config.PropertiesText;
+import io.regent.broker.log.directory.CleanShutdown;
 import io.regent.broker.log.directory.DirectoryIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.properties.MetaProperties;
@@ -33,6 +35,7 @@ import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
  *   <li>A {@link Journal} in each directory. From now on Regent refuses to start.
  *   <li>Version 1 of {@code meta.properties} in the log directories. From now on Kafka refuses to start in ZooKeeper
  *       mode.
+ *   <li>The clean-shutdown markers, with the broker epoch of the snapshot. Only a broker that shows it may lead.
  *   <li>The snapshot.
  *   <li>{@code meta.properties} in a separate metadata directory. If written before the snapshot, this file would let
  *       Kafka 4 begin an empty cluster.
@@ -68,7 +71,7 @@ public final class NodeDirectories {
         return !journals.isEmpty();
     }
 
-    /** Checks that the directories are this node's, and that Kafka 4 has not used them. */
+    /** Checks that the directories are this node's. */
     public void checkOwn() throws IOException {
         for (Path directory : node.logDirs()) {
             OptionalInt id = DirectoryIdentity.brokerId(directory.toFile());
@@ -87,15 +90,46 @@ public final class NodeDirectories {
                         Problem.OTHER_EXPORT,
                         node.directories() + " (for node " + journal.nodeId() + " with --metadata-dir "
                                 + snapshot.getParent().getParent() + ")");
-            } else if (!Set.of(snapshot, DurableFiles.unfinished(snapshot))
-                    .containsAll(DurableFiles.list(metadataLog))) {
-                report.add(Problem.KAFKA_STARTED, metadataLog);
             }
         }
     }
 
-    /** Checks that the directories belong to this cluster, and hold no KRaft data from another source. */
+    /** Checks that no broker of Kafka 4 has opened a log, as far as this node knows. */
+    public void checkUndoable() throws IOException {
+        Optional<MetadataLog> log = ownLog();
+        if (log.isEmpty() || !log.get().isUsed()) {
+            return;
+        }
+        for (ShutdownFiles files : shutdownFiles()) {
+            if (!files.hasMarkerOfApply()) {
+                report.add(Problem.KAFKA_STARTED, files.directory() + " (the broker has opened its logs)");
+            }
+        }
+        if (!report.hasErrors() && log.get().mayHaveServed()) {
+            report.add(Problem.KAFKA_STARTED, metadataLog + " (a broker has opened its logs)");
+        }
+    }
+
+    private Optional<MetadataLog> ownLog() {
+        return journals.values().stream()
+                .map(journal -> new MetadataLog(Path.of(journal.snapshot())))
+                .filter(log -> log.directory().equals(metadataLog))
+                .findFirst();
+    }
+
+    private List<ShutdownFiles> shutdownFiles() {
+        return node.logDirs().stream()
+                .filter(journals::containsKey)
+                .map(directory -> new ShutdownFiles(directory, journals.get(directory)))
+                .toList();
+    }
+
+    /** Checks that the directories belong to this cluster, and hold no KRaft data but that of {@code apply}. */
     public void checkContent(String clusterId) throws IOException {
+        Optional<MetadataLog> log = ownLog();
+        if (log.isPresent() && log.get().isUsed()) {
+            report.add(Problem.KAFKA_STARTED, metadataLog);
+        }
         for (Path directory : node.logDirs()) {
             DirectoryIdentity.read(directory.toFile())
                     .flatMap(MetaProperties::clusterId)
@@ -149,6 +183,7 @@ public final class NodeDirectories {
         Path snapshot = metadataLog.resolve(Snapshot.fileName(export.header().zxid()));
         Path owned = node.isBroker() ? node.logDirs().getFirst().resolve(IDENTITY) : node.metadataDir();
         List<Step> steps = new ArrayList<>();
+        List<Step> markers = new ArrayList<>();
         steps.add(() -> DurableFiles.createDirectory(node.metadataDir(), owned));
         for (Path directory : node.directories()) {
             Journal journal = new Journal(
@@ -157,12 +192,18 @@ public final class NodeDirectories {
                     snapshot.toString(),
                     output.toAbsolutePath().toString(),
                     Journal.hash(properties),
-                    formerIdentity(directory));
+                    formerIdentity(directory),
+                    formerFiles(directory),
+                    new CleanShutdown(export.header().zxid(), node.logDirs().size()).toJson());
             steps.add(() -> DurableFiles.write(Journal.file(directory), journal.encode(), owned));
+            if (node.logDirs().contains(directory)) {
+                markers.add(new ShutdownFiles(directory, journal)::writeMarker);
+            }
         }
         for (Path directory : node.logDirs()) {
             steps.add(() -> DurableFiles.rewrite(directory.resolve(IDENTITY), newIdentity(directory, export)));
         }
+        steps.addAll(markers);
         steps.add(() -> DurableFiles.createDirectory(metadataLog, owned));
         steps.add(() -> DurableFiles.write(snapshot, export.checkpoint(), owned));
         if (hasOwnMetadataDir()) {
@@ -179,13 +220,14 @@ public final class NodeDirectories {
                 .map(journal -> Path.of(journal.properties()))
                 .distinct()
                 .forEach(output -> steps.add(() -> deleteUnlessEdited(output)));
+        shutdownFiles().forEach(files -> steps.add(files::restoreCheckpoints));
         Optional.ofNullable(journals.get(node.metadataDir())).ifPresent(journal -> {
             if (journal.formerIdentity().isEmpty()) {
                 steps.add(() -> DurableFiles.delete(node.metadataDir().resolve(IDENTITY)));
             }
-            steps.add(() -> DurableFiles.delete(Path.of(journal.snapshot())));
-            steps.add(() -> DurableFiles.delete(metadataLog));
+            steps.add(new MetadataLog(Path.of(journal.snapshot()))::delete);
         });
+        shutdownFiles().forEach(files -> steps.add(files::restoreMarker));
         Maps.filterValues(journals, journal -> !journal.formerIdentity().isEmpty())
                 .forEach((directory, journal) -> steps.add(() -> DurableFiles.rewrite(
                         directory.resolve(IDENTITY), journal.formerIdentity().getBytes(StandardCharsets.ISO_8859_1))));
@@ -207,6 +249,13 @@ public final class NodeDirectories {
         String hash = Journal.hash(Files.readAllBytes(output));
         return journals.values().stream()
                 .anyMatch(journal -> journal.propertiesHash().equals(hash));
+    }
+
+    private SortedMap<String, String> formerFiles(Path directory) throws IOException {
+        Journal journal = journals.get(directory);
+        return journal != null && new ShutdownFiles(directory, journal).hasMarkerOfApply()
+                ? journal.formerFiles()
+                : ShutdownFiles.read(directory);
     }
 
     private String formerIdentity(Path directory) throws IOException {

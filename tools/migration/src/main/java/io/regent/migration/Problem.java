@@ -90,8 +90,9 @@ public enum Problem {
     OUTPUT_EXISTS(Level.ERROR, "The output would replace another file", "Give another --output, or delete the file."),
     KAFKA_STARTED(
             Level.ERROR,
-            "Kafka 4 has already started on this metadata log",
-            "Continue with Kafka 4, and correct its properties if it fails; the way back is a backup."),
+            "Kafka 4 has already used these directories",
+            "If no broker has opened its logs, run \"regent migrate undo\" for all nodes before the next apply. "
+                    + "Otherwise continue with Kafka 4; the way back is a backup."),
     UNCLEAN_SHUTDOWN(
             Level.ERROR,
             "The broker did not close these directories cleanly, so they may lack records",
@@ -138,8 +139,17 @@ public enum Problem {
     BROKER_MISSING(
             Level.ERROR,
             "These brokers have replicas but are not running",
-            "Start them, and read their logs if they exit."),
-    PARTITION_OFFLINE(Level.ERROR, "These partitions have no leader", "Start all brokers, or give a longer --timeout."),
+            "Start them, and read their logs if they exit. If one is gone for good, reassign its replicas."),
+    PARTITION_OFFLINE(
+            Level.ERROR,
+            "These partitions have no leader",
+            "Start their in-sync replicas, and wait. If all of those have lost their disks or crashed in their first "
+                    + "start, hold an unclean election while no broker with an empty disk runs."),
+    NOT_IN_FORCE(
+            Level.ERROR,
+            "Brokers have not applied these dynamic settings",
+            "Stop these brokers at once if a retention is among them. Their logs name the value that they rejected; "
+                    + "put it into their properties, and restart them."),
     DIFFERENT(
             Level.ERROR,
             "The cluster differs from the export",
@@ -149,7 +159,7 @@ public enum Problem {
     UNDER_REPLICATED(
             Level.WARNING,
             "These partitions have replicas that are offline or not in sync",
-            "Wait until all replicas are in sync before you stop a broker."),
+            "Wait until all replicas are in sync before you go on."),
     UNCLEAN_ELECTION(
             Level.WARNING,
             "With unclean leader election, the first broker that starts leads even if it lacks records. It is enabled"

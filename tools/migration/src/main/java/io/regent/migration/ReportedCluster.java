@@ -1,20 +1,24 @@
 package io.regent.migration;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.FinalizedVersionRange;
 import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
@@ -23,12 +27,15 @@ import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
+import org.apache.kafka.server.common.MetadataVersion;
 
 /**
  * What the brokers report of their metadata. Each method blocks, and throws {@link CommandFailure} if they refuse. One
@@ -39,6 +46,9 @@ public final class ReportedCluster {
     private static final short METADATA_VERSION = 10;
 
     private static final short DESCRIBE_CONFIGS_VERSION = 3;
+
+    /** The first version with features. */
+    private static final short API_VERSIONS_VERSION = 3;
 
     /** Requests are split because each topic takes about 4 kB of the response. */
     private static final int RESOURCES_PER_REQUEST = 1_000;
@@ -74,6 +84,37 @@ public final class ReportedCluster {
      */
     List<ConfigRecord> settings(String broker, byte type, List<String> names) {
         List<ConfigRecord> settings = new ArrayList<>();
+        describe(broker, type, names, result -> settings.addAll(own(result)));
+        return settings;
+    }
+
+    /**
+     * The values with which a broker runs, without secrets. It lists a dynamic value that it rejected as a synonym
+     * only.
+     */
+    Map<String, String> inForce(String broker, int id) {
+        Map<String, String> values = new HashMap<>();
+        describe(
+                broker,
+                ConfigResource.Type.BROKER.id(),
+                List.of(Integer.toString(id)),
+                result -> result.configs().stream()
+                        .filter(entry -> !entry.isSensitive())
+                        .forEach(entry -> values.put(entry.name(), Strings.nullToEmpty(entry.value()))));
+        return values;
+    }
+
+    /** Brokers do not report their release, but the newest metadata version that they support tells it. */
+    short newestMetadataVersion(String broker) {
+        SupportedFeatureKey supported = ((ApiVersionsResponse)
+                        client.send(broker, new ApiVersionsRequest.Builder().build(API_VERSIONS_VERSION)))
+                .data()
+                .supportedFeatures()
+                .find(MetadataVersion.FEATURE_NAME);
+        return supported == null ? 0 : supported.maxVersion();
+    }
+
+    private void describe(String broker, byte type, List<String> names, Consumer<DescribeConfigsResult> onResult) {
         for (List<String> some : Lists.partition(names, RESOURCES_PER_REQUEST)) {
             DescribeConfigsRequestData request = new DescribeConfigsRequestData()
                     .setIncludeSynonyms(true)
@@ -87,17 +128,20 @@ public final class ReportedCluster {
                             client.send(broker, new DescribeConfigsRequest(request, DESCRIBE_CONFIGS_VERSION)))
                     .data()
                     .results()
-                    .forEach(result -> settings.addAll(own(result)));
+                    .forEach(result -> onResult.accept(successful(result)));
         }
-        return settings;
     }
 
-    /** An entry may have its value from a key in another unit. Its synonyms name the key that is really set. */
-    private static List<ConfigRecord> own(DescribeConfigsResult resource) {
+    private static DescribeConfigsResult successful(DescribeConfigsResult resource) {
         if (resource.errorCode() != Errors.NONE.code()) {
             throw new CommandFailure("cannot describe the settings of '" + resource.resourceName() + "': "
                     + Errors.forCode(resource.errorCode()).message());
         }
+        return resource;
+    }
+
+    /** An entry may have its value from a key in another unit. Its synonyms name the key that is really set. */
+    private static List<ConfigRecord> own(DescribeConfigsResult resource) {
         byte source = switch (ConfigResource.Type.forId(resource.resourceType())) {
             case TOPIC -> ConfigSource.TOPIC_CONFIG.id();
             case BROKER ->

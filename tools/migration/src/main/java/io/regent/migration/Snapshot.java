@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -38,8 +39,11 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 
 /** The records of a KRaft metadata snapshot, and the format of its file (KIP-630). The records must not be modified. */
 public record Snapshot(List<ApiMessage> records) {
-    /** The first version of each record has all that ZooKeeper knows. */
+    /** The first version of most records has all that ZooKeeper knows. */
     private static final short RECORD_VERSION = 0;
+
+    /** The first version with eligible leader replicas. */
+    private static final short PARTITION_VERSION = 2;
 
     /** The epoch of the quorum in which the snapshot counts as taken. Its first leader has a later one. */
     private static final int EPOCH = 1;
@@ -114,7 +118,8 @@ public record Snapshot(List<ApiMessage> records) {
     }
 
     private static byte[] serialized(ApiMessage record) {
-        ApiMessageAndVersion versioned = new ApiMessageAndVersion(record, RECORD_VERSION);
+        ApiMessageAndVersion versioned = new ApiMessageAndVersion(
+                record, record instanceof PartitionRecord ? PARTITION_VERSION : RECORD_VERSION);
         ObjectSerializationCache cache = new ObjectSerializationCache();
         byte[] bytes = new byte[MetadataRecordSerde.INSTANCE.recordSize(versioned, cache)];
         MetadataRecordSerde.INSTANCE.write(versioned, cache, new ByteBufferAccessor(ByteBuffer.wrap(bytes)));
@@ -136,6 +141,11 @@ public record Snapshot(List<ApiMessage> records) {
             }
         }
         return partitions;
+    }
+
+    /** The partition's ISR in ZooKeeper. Exports of earlier releases have no eligible leader replicas. */
+    static List<Integer> inSync(PartitionRecord partition) {
+        return Objects.requireNonNullElse(partition.eligibleLeaderReplicas(), partition.isr());
     }
 
     /** The brokers that have replicas. */

@@ -82,6 +82,23 @@ public record StoredCluster(
         }
     }
 
+    /** Reports what a running cluster already lacks, and what {@link Verification} would wait for in vain. */
+    public void checkServing(StepReport report) {
+        if (registered.stream().noneMatch(image::isLive)) {
+            return;
+        }
+        image.topics().stream().filter(topic -> !topic.isUnreadable()).forEach(topic -> {
+            for (int number = 0; number < topic.partitionCount(); number++) {
+                topic.assignment(number).replicas().stream()
+                        .filter(broker -> !image.isLive(broker))
+                        .forEach(broker -> report.add(Problem.BROKER_MISSING, broker));
+                if (!image.isLive(topic.state(number).leader())) {
+                    report.add(Problem.PARTITION_OFFLINE, new PartitionId(topic.name(), number));
+                }
+            }
+        });
+    }
+
     public void checkStopped(StepReport report) {
         registered.forEach(node -> report.add(Problem.NODE_REGISTERED, node));
     }

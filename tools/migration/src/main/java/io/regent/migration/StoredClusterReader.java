@@ -109,7 +109,9 @@ public final class StoredClusterReader implements AutoCloseable {
         members.controller()
                 .filter(ControllerZnode.Content::isKRaft)
                 .ifPresent(kraft -> report.add(Problem.KRAFT_MIGRATION, "controller " + kraft.brokerId() + " leads"));
+        // Kafka's tool for ZooKeeper's ACLs creates the znode without content (KAFKA-19480).
         call(handle -> handle.read(MIGRATION))
+                .filter(znode -> znode.data() != null && znode.data().length > 0)
                 .ifPresent(znode -> report.add(Problem.KRAFT_MIGRATION, MIGRATION + " exists"));
         children(CONSUMERS)
                 .forEach(group -> report.add(Problem.NOT_MIGRATED, "the offsets in " + CONSUMERS + "/" + group));

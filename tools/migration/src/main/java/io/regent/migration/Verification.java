@@ -70,6 +70,11 @@ public final class Verification {
         compareTopics(metadata);
         compareFeatures(cluster.features());
         compareSettings(settings(cluster, metadata), metadata);
+        metadata.brokers().forEach(broker -> {
+            String address = Utils.formatAddress(broker.host(), broker.port());
+            checkRelease(broker.nodeId(), cluster.newestMetadataVersion(address));
+            compareInForce(broker.nodeId(), cluster.inForce(address, broker.nodeId()));
+        });
         compareQuotas(cluster.quotas());
         compareUsers(cluster.users());
         cluster.acls()
@@ -178,6 +183,25 @@ public final class Verification {
                 report.add(Problem.DIFFERENT, describe(setting) + " is now " + setting.value());
             }
         }
+    }
+
+    void checkRelease(int broker, short newestMetadataVersion) {
+        if (newestMetadataVersion < MetadataRecords.METADATA_VERSION) {
+            report.add(Problem.KAFKA_UNSUPPORTED, "the release that broker " + broker + " runs");
+        }
+    }
+
+    /** A broker that rejects one dynamic value keeps them all stored, but runs with those of its properties. */
+    void compareInForce(int broker, Map<String, String> actual) {
+        DynamicSettings.of(exported, broker).inForce().forEach((key, value) -> {
+            String now = actual.get(key);
+            // Only the broker can resolve a variable of a config provider.
+            if (now != null && !value.contains("${") && !canonical(value).equals(canonical(now))) {
+                report.add(
+                        Problem.NOT_IN_FORCE,
+                        key + " of broker " + broker + " is " + (now.isEmpty() ? "not set" : now));
+            }
+        });
     }
 
     private static String describe(ConfigRecord setting) {

@@ -63,6 +63,40 @@ class VerificationTest {
                         "added of topic t is new", "changed of topic t is now 2", "lost of topic t is missing");
     }
 
+    private static ConfigRecord ofBroker(String broker, String key, String value) {
+        return setting(key, value)
+                .setResourceType(ConfigResource.Type.BROKER.id())
+                .setResourceName(broker);
+    }
+
+    @Test
+    void eachBrokerMustRunWithItsOwnSettingsOrElseTheDefaults() {
+        Verification verification = new Verification(
+                new Snapshot(List.of(
+                        ofBroker("1", "threads", "2"),
+                        ofBroker("", "threads", "4"),
+                        ofBroker("", "retention", "-1"),
+                        ofBroker("1", "secret", "x"),
+                        ofBroker("1", "path", "${env:HOME}"))),
+                report);
+
+        verification.compareInForce(1, Map.of("threads", "2", "retention", "-1", "path", "/home"));
+        verification.compareInForce(2, Map.of("threads", "2", "retention", ""));
+
+        assertThat(report.subjects().get("not-in-force"))
+                .containsExactly("retention of broker 2 is not set", "threads of broker 2 is 2");
+    }
+
+    @Test
+    void aBrokerBeforeKafka43IsNamed() {
+        Verification verification = new Verification(new Snapshot(List.of()), report);
+
+        verification.checkRelease(1, (short) 29);
+        verification.checkRelease(2, (short) 30);
+
+        assertThat(report.subjects().get("kafka-unsupported")).containsExactly("the release that broker 1 runs");
+    }
+
     @Test
     void eachDifferenceOfTopicsAndFeaturesIsNamed() {
         Verification verification = new Verification(

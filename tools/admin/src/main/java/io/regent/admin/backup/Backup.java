@@ -1,5 +1,6 @@
 package io.regent.admin.backup;
 
+import com.google.common.base.Strings;
 import io.regent.admin.common.CommandFailure;
 import io.regent.metadata.znode.ClusterIdZnode;
 
@@ -17,7 +18,9 @@ public record Backup(String clusterId, String chroot, long takenAtMs, ZnodeTree 
                         tree.restore().isPresent()
                                 ? "the cluster is being restored; complete \"regent backup restore\" first"
                                 : ClusterIdZnode.PATH + " is missing or cannot be parsed"));
-        if (tree.znodes().containsKey("/migration")) {
+        // Kafka's tool for ZooKeeper's ACLs creates the znode without content (KAFKA-19480).
+        SavedZnode migration = tree.znodes().get("/migration");
+        if (migration != null && !Strings.isNullOrEmpty(migration.data())) {
             throw new CommandFailure("/migration exists, so KRaft controllers hold this cluster's metadata");
         }
         tree.znodes().forEach((path, znode) -> {

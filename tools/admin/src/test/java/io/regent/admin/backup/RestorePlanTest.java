@@ -213,6 +213,15 @@ class RestorePlanTest {
         assertThat(Hold.lifted(config, Map.of("retention.ms", "5"))).isEqualTo(Map.of("retention.ms", "-1"));
     }
 
+    @Test
+    void onlyAMigrationZnodeWithContentPreventsABackup() {
+        znode("/migration", "");
+        assertThat(Backup.of(saved, "", 0).clusterId()).isEqualTo("c");
+
+        znode("/migration", "{}");
+        assertThatThrownBy(() -> Backup.of(saved, "", 0)).hasMessageContaining("KRaft");
+    }
+
     private void znode(String path, String json) {
         saved.znodes().put(path, new SavedZnode(json.replace("'", "\""), List.of()));
     }

@@ -12,6 +12,7 @@ import io.regent.migration.DynamicSettings;
 import io.regent.migration.Export;
 import io.regent.migration.KRaftNode;
 import io.regent.migration.LogChecks;
+import io.regent.migration.MinIsr;
 import io.regent.migration.NewProperties;
 import io.regent.migration.NodeDirectories;
 import io.regent.migration.Problem;
@@ -100,6 +101,7 @@ final class ApplyCommand extends StepCommand {
             directories.checkReady(export, target, properties);
             Map<TopicPartition, Path> logs = LogChecks.run(node, export.snapshot(), output, report);
             new RetentionCheck(old, chosen, node, export.snapshot()).run(logs, report);
+            MinIsr.check(old, chosen, export.snapshot(), report);
             checkCurrent(old, export.header(), output, report);
             if (report.hasErrors()) {
                 return report.refuse(output);

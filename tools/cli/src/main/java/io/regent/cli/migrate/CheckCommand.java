@@ -53,8 +53,10 @@ final class CheckCommand extends StepCommand {
         StoredCluster cluster = StoredClusterReader.read(old, output, report);
         KRaftNode broker = NodeOptions.broker(old, Optional.empty());
         cluster.check(report);
+        cluster.checkServing(report);
         MetadataRecords records =
                 MetadataRecords.of(DefaultQuotas.addTo(cluster, old, report), secrets.decryption(old), report);
+        records.unifyMinIsr(old);
         report.count(records.snapshot());
         Map<String, String> dynamic = DynamicSettings.of(records.snapshot(), broker.id())
                 .neededInFile(records.listenerSettings().getOrDefault(Integer.toString(broker.id()), Map.of()));

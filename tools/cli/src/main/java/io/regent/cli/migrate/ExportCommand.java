@@ -64,6 +64,7 @@ final class ExportCommand extends StepCommand {
         cluster.check(report);
         MetadataRecords records =
                 MetadataRecords.of(DefaultQuotas.addTo(cluster, old, report), secrets.decryption(old), report);
+        records.unifyMinIsr(old);
         Optional<Export.Header> earlier =
                 earlier().filter(header -> header.clusterId().equals(cluster.id()));
         if (earlier.isEmpty() && Files.exists(target) && Files.size(target) > 0) {

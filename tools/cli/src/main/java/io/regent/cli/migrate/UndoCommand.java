@@ -14,7 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code regent migrate undo}. It needs neither the export nor ZooKeeper. */
-@Command(name = "undo", description = "Restore the directories of one node, as long as Kafka 4 has not started there.")
+@Command(
+        name = "undo",
+        description = "Restore the directories of one node, as long as no broker of Kafka 4 has opened a log.")
 final class UndoCommand extends StepCommand {
     @Mixin
     private DryRunOption dryRun;
@@ -29,6 +31,7 @@ final class UndoCommand extends StepCommand {
             locks.take(node.directories(), used -> report.add(Problem.DIRECTORY_IN_USE, used));
             NodeDirectories directories = new NodeDirectories(node, report);
             directories.checkOwn();
+            directories.checkUndoable();
             if (report.hasErrors()) {
                 return report.refuse(output);
             }

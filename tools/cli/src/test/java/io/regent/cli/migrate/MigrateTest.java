@@ -56,6 +56,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
+import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -126,9 +127,11 @@ class MigrateTest {
     }
 
     @Test
-    void partitionsKeepReplicasAndIsrAndLoseTheirLeaderInANewEpoch() {
+    void partitionsLoseTheirLeaderInANewEpochAndTheirInSyncReplicasAreEligible() {
         PartitionRecord leaderless = new PartitionRecord()
                 .setTopicId(Uuid.fromString(StoppedCluster.TOPIC_ID))
+                .setDirectories(List.of(DirectoryId.MIGRATING, DirectoryId.MIGRATING))
+                .setLastKnownElr(List.of())
                 .setLeader(-1);
 
         assertThat(export().snapshot().all(PartitionRecord.class))
@@ -137,14 +140,14 @@ class MigrateTest {
                                 .duplicate()
                                 .setPartitionId(0)
                                 .setReplicas(List.of(2, 1))
-                                .setIsr(List.of(1))
+                                .setEligibleLeaderReplicas(List.of(1))
                                 .setLeaderEpoch(6)
                                 .setPartitionEpoch(1),
                         leaderless
                                 .duplicate()
                                 .setPartitionId(1)
                                 .setReplicas(List.of(1, 2))
-                                .setIsr(List.of(2))
+                                .setEligibleLeaderReplicas(List.of(2))
                                 .setLeaderEpoch(7)
                                 .setPartitionEpoch(0));
     }
@@ -178,10 +181,11 @@ class MigrateTest {
                         "2 orders message.timestamp.before.max.ms=5",
                         "2 orders message.timestamp.after.max.ms=6",
                         "4  log.retention.ms=-1",
+                        "4  min.insync.replicas=1",
                         "32 a/b + k=v",
                         "32 " + longGroup + " k=v");
         assertThat(export.snapshot().all(FeatureLevelRecord.class).map(each -> each.name() + "=" + each.featureLevel()))
-                .containsExactly("metadata.version=21", "group.version=1");
+                .containsExactly("metadata.version=30", "eligible.leader.replicas.version=1", "group.version=1");
         assertThat(export.snapshot().all(ProducerIdsRecord.class).map(ProducerIdsRecord::nextProducerId))
                 .containsExactly(3000L);
     }
@@ -240,7 +244,8 @@ class MigrateTest {
                 .doesNotContain("hush");
         assertThat(cluster.run(APPLY).exitsWith(0).out()).contains(key).doesNotContain("hush");
 
-        assertThat(settings(Export.read(cluster.path("export")))).containsExactly("4 1 " + key + "=hush");
+        assertThat(settings(Export.read(cluster.path("export"))))
+                .containsExactly("4 1 " + key + "=hush", "4  min.insync.replicas=1");
         assertThat(cluster.path("new"))
                 .content()
                 .contains(key + "=hush", "listeners=PLAINTEXT://:1234,CONTROLLER://127.0.0.1:9093");
@@ -673,10 +678,79 @@ class MigrateTest {
     }
 
     @Test
-    void nothingIsUndoneOrAppliedAfterKafkaHasStarted() throws Exception {
+    void allBrokersGetOneMinIsrAndOtherValuesAreNamed() throws Exception {
+        cluster.config("brokers/1", Map.of("min.insync.replicas", "3"));
+        assertThat(cluster.run(EXPORT + " --override min.insync.replicas=2")
+                        .exitsWith(0)
+                        .out())
+                .contains("min.insync.replicas of broker 1");
+        assertThat(settings(Export.read(cluster.path("export")))).containsExactly("4  min.insync.replicas=2");
+        assertThat(cluster.run(APPLY + " --override min.insync.replicas=1")
+                        .exitsWith(0)
+                        .out())
+                .contains("min.insync.replicas=1 of this node");
+
+        cluster.config("brokers/<default>", Map.of("min.insync.replicas", "4"));
+        assertThat(settings(export())).containsExactly("4  min.insync.replicas=4");
+    }
+
+    @Test
+    void checkRefusesARunningClusterThatLacksABrokerAndALeader() throws Exception {
+        cluster.znode("/brokers/ids/1", "{'version':1,'host':'127.0.0.1','port':1,'jmx_port':-1,'timestamp':'1'}");
+        cluster.refuses("check ~/old", "broker-missing", "partition-offline");
+    }
+
+    @Test
+    void anEmptyMigrationZnodeIsNoMigration() throws Exception {
+        for (byte[] empty : Arrays.asList(null, new byte[0])) {
+            cluster.znode("/migration", empty);
+            cluster.run(EXPORT).exitsWith(0);
+        }
+    }
+
+    @Test
+    void undoRestoresEverythingAfterKafkaHasExitedBeforeOpeningALog() throws Exception {
+        cluster.file("b/log-start-offset-checkpoint", "0\n1\norders 0 1\n");
+        export();
+        Map<Path, String> before = cluster.files();
+        cluster.run(APPLY).exitsWith(0);
+        cluster.file("a/__cluster_metadata-0/quorum-state", "");
+        cluster.file("b/log-start-offset-checkpoint", "0\n0\n");
+        cluster.file("b/recovery-point-offset-checkpoint", "0\n0\n");
+        cluster.refuses(APPLY, "kafka-started");
+
+        cluster.run("undo ~/old").exitsWith(0);
+
+        assertThat(cluster.files()).isEqualTo(before);
+    }
+
+    @Test
+    void theJournalOfAnEarlierReleaseIsUndoneOnlyUntilKafkaStarts() throws Exception {
+        export();
+        Map<Path, String> before = cluster.files();
+        cluster.run(APPLY).exitsWith(0);
+        for (String logDir : List.of("a/", "b/")) {
+            String journal = logDir + DirectoryIdentity.MIGRATION_JOURNAL;
+            cluster.file(journal, Files.readString(cluster.path(journal)).replaceAll("(?s),\\s*\"formerFiles.*", "}"));
+            cluster.file(logDir + ".kafka_cleanshutdown", "");
+        }
+        cluster.file("a/__cluster_metadata-0/quorum-state", "");
+        cluster.refuses("undo ~/old", "kafka-started");
+        Files.delete(cluster.path("a/__cluster_metadata-0/quorum-state"));
+
+        cluster.run("undo ~/old").exitsWith(0);
+
+        assertThat(cluster.files()).isEqualTo(before);
+    }
+
+    @Test
+    void nothingIsUndoneOrAppliedAfterKafkaHasOpenedTheLogs() throws Exception {
         export();
         cluster.run(APPLY + " --metadata-dir ~/c").exitsWith(0);
         cluster.file("c/__cluster_metadata-0/quorum-state", "");
+        Files.delete(cluster.path("b/.kafka_cleanshutdown"));
+        cluster.refuses("undo ~/old --metadata-dir ~/c", "kafka-started");
+        cluster.file("b/.kafka_cleanshutdown", "{\"version\":0,\"brokerEpoch\":-1}");
 
         cluster.refuses("undo ~/old --metadata-dir ~/c", "kafka-started");
         cluster.refuses("undo ~/old", "other-export");

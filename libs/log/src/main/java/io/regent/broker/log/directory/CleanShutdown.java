@@ -25,7 +25,7 @@ public record CleanShutdown(long brokerEpoch, int logDirs) {
                 : new CleanShutdown(UNCLEAN, 0);
     }
 
-    String toJson() {
+    public String toJson() {
         return "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + ",\"logDirs\":" + logDirs + "}";
     }
 

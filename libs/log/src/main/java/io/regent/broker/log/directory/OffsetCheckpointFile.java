@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OffsetCheckpointFile {
     public static final String RECOVERY_POINT = "recovery-point-offset-checkpoint";
-    static final String LOG_START = "log-start-offset-checkpoint";
+    public static final String LOG_START = "log-start-offset-checkpoint";
     public static final String REPLICATION = "replication-offset-checkpoint";
     public static final String CLEANER = "cleaner-offset-checkpoint";
 

@@ -64,11 +64,13 @@ class ContainerStartTest {
     }
 
     @Test
-    void theImageAndTheExamplesHaveTheVersionOfTheProject() throws Exception {
+    void theImageTheChartAndTheExamplesHaveTheVersionOfTheProject() throws Exception {
         String version =
                 Files.readString(Path.of("../../pom.xml")).replaceFirst("(?s).*?<revision>(.*?)</revision>.*", "$1");
 
         assertThat(Files.readAllLines(SCRIPT.resolveSibling("Containerfile"))).contains("ARG VERSION=" + version);
+        assertThat(Files.readAllLines(Path.of("../../dist/helm/regent/Chart.yaml")))
+                .contains("version: " + version, "appVersion: \"" + version + "\"");
         for (String example : List.of("example", "spring-example")) {
             assertThat(Path.of("../../testkit", example, "pom.xml"))
                     .content()

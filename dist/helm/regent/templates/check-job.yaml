@@ -1,0 +1,35 @@
+{{- /*
+Compares the new values with the running release. This is a hook because a rollback renders no template, and "lookup"
+finds nothing under "helm template". Tools that also run it before the first installation find no script.
+*/ -}}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "regent.metadata" (list . (print (include "regent.fullname" .) "-check")) | nindent 2 }}
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 280
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        {{- include "regent.selectorLabels" . | nindent 8 }}
+        app.kubernetes.io/component: check
+    spec:
+      restartPolicy: Never
+      {{- include "regent.pod" (list . "check" .Values.broker) | nindent 6 }}
+          command: [sh, -c, '[ ! -e "$0" ] || exec "$0" "$@"', /chart/check-change]
+          args:
+            - {{ quote .Values.broker.replicas }}
+            - |
+              {{- include "regent.fixed" . | nindent 14 }}
+              {{- range include "regent.listeners" . | fromYamlArray }}
+              {{ include "regent.fixedListener" . }}
+              {{- end }}
+          resources:
+            requests: {cpu: 50m, memory: 256Mi}
+            limits: {cpu: 1, memory: 2560Mi}

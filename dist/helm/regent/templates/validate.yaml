@@ -1,0 +1,90 @@
+{{- /* Refuses what cannot work, where values.schema.json cannot say why. This file renders nothing. */}}
+{{- $v := .Values }}
+{{- $name := include "regent.fullname" . }}
+{{- if not (regexMatch "^[a-z]([a-z0-9-]*[a-z0-9])?$" $name) }}
+  {{- fail (printf "%s cannot name a Service: set fullnameOverride to a letter followed by letters, digits and hyphens" $name) }}
+{{- end }}
+{{- if and $v.controllersOnly (not (and $v.zookeeper.connect $v.broker.firstId)) }}
+  {{- fail "controllersOnly needs the cluster's zookeeper.connect, and a broker.firstId above the ids of its brokers" }}
+{{- end }}
+{{- if and $v.external.enabled (eq $v.external.type "LoadBalancer") (not (contains "{id}" $v.external.host)) }}
+  {{- fail "each broker has its own LoadBalancer, so external.host must contain {id}" }}
+{{- end }}
+{{- if and $v.metrics.podMonitor.enabled (not $v.metrics.enabled) }}
+  {{- fail "metrics.podMonitor.enabled needs metrics.enabled" }}
+{{- end }}
+{{- if eq $v.sasl.user "zookeeper" }}
+  {{- fail "sasl.user cannot be zookeeper, since that entry is the password of the ensemble" }}
+{{- end }}
+
+{{- $taken := $v.metrics.enabled | ternary (list "9600") (list) }}
+{{- range include "regent.listeners" . | fromYamlArray }}
+  {{- if or (has .name $taken) (has (toString .port) $taken) }}
+    {{- fail (printf "the name or the port of listener %s is used twice" .name) }}
+  {{- end }}
+  {{- $taken = concat $taken (list .name (toString .port)) }}
+  {{- if and (hasSuffix "SSL" .protocol) (not (or $v.tls.existingSecret $v.existingConfigSecret)) }}
+    {{- fail (printf "listener %s needs tls.existingSecret, or stores in existingConfigSecret" .name) }}
+  {{- else if and (hasPrefix "SASL" .protocol) (not (or $v.sasl.existingSecret $v.existingConfigSecret)) }}
+    {{- fail (printf "listener %s needs sasl.existingSecret, or logins in existingConfigSecret" .name) }}
+  {{- else if and (ne .protocol "PLAINTEXT") (not (or $v.zookeeper.connect (include "regent.zookeeperSecret" $))) }}
+    {{- fail "an open ZooKeeper would give anyone control of this secured cluster: set zookeeper.existingSecret" }}
+  {{- end }}
+{{- end }}
+
+{{- $owners := dict "broker.id" "broker.firstId" "node.id" "broker.firstId" "zookeeper.connect" "zookeeper.connect"
+  "listeners" "listeners" "advertised.listeners" "listeners and external" "listener.security.protocol.map" "listeners"
+  "security.inter.broker.protocol" "listeners" "log.dir" "broker.persistence" "log.dirs" "broker.persistence"
+  "dataDir" "zookeeper.persistence" "clientPort" "tls" "secureClientPort" "tls" }}
+{{- if $v.racks.enabled }}{{ $_ := set $owners "broker.rack" "racks" }}{{ end }}
+{{- range $key, $value := merge (dict) $v.config $v.zookeeper.config }}
+  {{- if hasKey $owners $key }}
+    {{- fail (printf "the chart sets the key %s, according to the value %s" $key (get $owners $key)) }}
+  {{- else if has $key (list "process.roles" "controller.quorum.voters") }}
+    {{- fail (printf "remove the key %s, since Regent has no KRaft mode" $key) }}
+  {{- else if regexMatch "(password|secret|(secret|master|keystore)\\.key|jaas\\.config|admin\\.users)$" $key }}
+    {{- fail (printf "the key %s would stand in a ConfigMap: put it into existingConfigSecret" $key) }}
+  {{- else if and (kindIs "float64" $value) (regexMatch "^-?[0-9]{16}|e" (toJson $value)) }}
+    {{- fail (printf "put the value of %s in quotes, since Helm rounds such numbers" $key) }}
+  {{- else if and (regexMatch "replication\\.factor$|min\\.(isr|insync\\.replicas)$" $key) (not $v.zookeeper.connect) (gt (int $value) (int $v.broker.replicas)) }}
+    {{- fail (printf "%s is %v, but broker.replicas is only %v" $key $value $v.broker.replicas) }}
+  {{- end }}
+{{- end }}
+{{- $maxId := get $v.config "reserved.broker.max.id" | default 1000 | int64 }}
+{{- if gt (add $v.broker.firstId $v.broker.replicas -1) $maxId }}
+  {{- fail (printf "ids above %d are reserved: lower broker.firstId, or raise reserved.broker.max.id in config" $maxId) }}
+{{- end }}
+{{- if and $v.sasl.existingSecret (get $v.config "super.users") }}
+  {{- if not (get $v.config "super.users" | nospace | splitList ";" | has (print "User:" $v.sasl.user)) }}
+    {{- fail (printf "super.users must contain User:%s, as whom the nodes log in" $v.sasl.user) }}
+  {{- end }}
+{{- end }}
+
+{{- /* The rest needs a cluster. Every namespace has this ConfigMap. */}}
+{{- $namespace := .Release.Namespace }}
+{{- if lookup "v1" "ConfigMap" $namespace "kube-root-ca.crt" }}
+  {{- range list (list $v.tls.existingSecret "tls.crt" "tls.key" "ca.crt") (list $v.sasl.existingSecret $v.sasl.user)
+    (list (include "regent.zookeeperSecret" .) "zookeeper") (list $v.existingConfigSecret) }}
+    {{- if $secret := first . }}
+      {{- $found := lookup "v1" "Secret" $namespace $secret }}
+      {{- if not $found }}{{ fail (printf "the Secret %s does not exist in the namespace %s" $secret $namespace) }}{{ end }}
+      {{- range rest . }}
+        {{- if not (dig "data" . "" $found) }}{{ fail (printf "the Secret %s needs the entry %s" $secret .) }}{{ end }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- if .Release.IsInstall }}
+    {{- range $component, $values := include "regent.components" . | fromYaml }}
+      {{- $prefix := printf "data-%s-%s-" $name $component }}
+      {{- $count := 0 }}
+      {{- range (lookup "v1" "PersistentVolumeClaim" $namespace "").items }}
+        {{- if regexMatch (printf "^%s[0-9]+$" $prefix) .metadata.name }}
+          {{- $count = trimPrefix $prefix .metadata.name | add1 | max $count }}
+        {{- end }}
+      {{- end }}
+      {{- if or (gt $count (int $values.replicas)) (and $count (eq $component "zookeeper") (lt $count (int $values.replicas))) }}
+        {{- fail (printf "the volume claims %s* are from an earlier cluster: set %s.replicas=%d, or delete those whose data you do not need" $prefix $component $count) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}

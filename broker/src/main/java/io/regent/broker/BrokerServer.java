@@ -157,6 +157,14 @@ public final class BrokerServer {
         return running.isStalled().getAsBoolean();
     }
 
+    /**
+     * Why the node does not count as in sync, in one sentence. It is empty from the moment that this start has rejoined
+     * its ISRs until the shutdown. A controller-only node waits only until it knows the active controller.
+     */
+    public Optional<String> syncObstacle() {
+        return running.syncObstacle().get();
+    }
+
     /** The ids of all live brokers, as the controller last announced them. */
     public Set<Integer> liveBrokerIds() {
         return running.metadata().current().aliveBrokers().stream()

@@ -109,7 +109,7 @@ public final class RegentConfigs {
     public static final String ADMIN_USERS_CONFIG = "regent.admin.users";
     private static final String ADMIN_USERS_DOC =
             "The users of the admin endpoint, as name:password, separated by commas. If there are any, all paths"
-                    + " except /healthz and /readyz need HTTP basic authentication.";
+                    + " except /healthz, /readyz, /livez and /insyncz need HTTP basic authentication.";
 
     public static final String HEALING_ENABLE_CONFIG = "regent.healing.enable";
     private static final String HEALING_ENABLE_DOC =

@@ -6,6 +6,7 @@ import io.regent.broker.StartupException;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.lifecycle.ShutdownStack;
+import io.regent.broker.plugin.SecurityProviders;
 import io.regent.broker.security.tls.AdminTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.config.ServerConfigs;
@@ -26,11 +26,37 @@ import org.slf4j.LoggerFactory;
  * Starts the {@link AdminEndpoint} if {@code regent.admin.listener} names an address. Used once, by the thread that
  * starts the broker.
  */
-record AdminListener(BrokerConfig config, ShutdownStack parts, Scheduler scheduler) {
+public final class AdminListener {
     private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
 
-    /** @throws StartupException when the address or the certificates cannot be used */
-    void serve(Supplier<BrokerInsight> broker) {
+    private final BrokerConfig config;
+    private final ShutdownStack parts;
+    private Optional<AdminTls> tls = Optional.empty();
+    private Optional<AdminEndpoint.Running> running = Optional.empty();
+
+    AdminListener(BrokerConfig config, ShutdownStack parts) {
+        this.config = config;
+        this.parts = parts;
+    }
+
+    /** Responds to probes during work that precedes the broker's start, and that may wait for ZooKeeper. */
+    public static void serveDuring(BrokerConfig config, Runnable work) {
+        ShutdownStack parts = new ShutdownStack();
+        try {
+            SecurityProviders.install(config);
+            new AdminListener(config, parts).open(parts.keep("sensors", new Metrics()));
+            work.run();
+        } finally {
+            parts.closeAll();
+        }
+    }
+
+    /**
+     * Responds to probes from now until all other parts are closed.
+     *
+     * @throws StartupException when the address or the certificates cannot be used
+     */
+    void open(Metrics sensors) {
         Optional<InetSocketAddress> address = config.adminListener();
         if (address.isEmpty()) {
             return;
@@ -43,29 +69,36 @@ record AdminListener(BrokerConfig config, ShutdownStack parts, Scheduler schedul
                     RegentConfigs.ADMIN_LISTENER_CONFIG);
             return;
         }
-        BrokerInsight insight = broker.get();
+        if (config.getBoolean(RegentConfigs.ADMIN_SSL_ENABLE_CONFIG)) {
+            tls = Optional.of(new AdminTls(config, sensors));
+        }
+        parts.closeLast("admin endpoint", () -> {
+            running.ifPresent(AdminEndpoint.Running::close);
+            tls.ifPresent(AdminTls::close);
+        });
         AdminEndpoint.Protection protection = new AdminEndpoint.Protection(
-                tls(insight.sensors()), RegentConfigs.adminUsers(config.getPassword(RegentConfigs.ADMIN_USERS_CONFIG)));
-        exposure(config, address.get()).ifPresent(LOG::warn);
+                tls.map(certificates -> certificates::newEngine),
+                RegentConfigs.adminUsers(config.getPassword(RegentConfigs.ADMIN_USERS_CONFIG)));
         try {
-            AdminEndpoint.Running running = endpoint.get().serve(address.get(), protection, insight);
-            parts.push("admin endpoint", running);
-            LOG.info("The live page, metrics and health are at {}", running.url());
+            running = Optional.of(endpoint.get().serve(address.get(), protection));
         } catch (IOException e) {
             throw new StartupException(RegentConfigs.ADMIN_LISTENER_CONFIG + "="
                     + config.getString(RegentConfigs.ADMIN_LISTENER_CONFIG) + " cannot be used: " + e.getMessage());
         }
     }
 
-    private Optional<Supplier<SSLEngine>> tls(Metrics sensors) {
-        if (!config.getBoolean(RegentConfigs.ADMIN_SSL_ENABLE_CONFIG)) {
-            return Optional.empty();
-        }
-        AdminTls tls = parts.keep("admin endpoint's certificates", new AdminTls(config, sensors));
-        long intervalMs = AdminTls.RENEWAL_INTERVAL.toMillis();
-        Future<?> renewals = scheduler.schedule("admin-certificates", tls::renew, intervalMs, intervalMs);
-        parts.push("admin endpoint's renewals", () -> renewals.cancel(false));
-        return Optional.of(tls::newEngine);
+    /** Serves the other paths too, for as long as the parts that have started so far are open. */
+    void show(Scheduler scheduler, Supplier<BrokerInsight> broker) {
+        tls.ifPresent(certificates -> {
+            long intervalMs = AdminTls.RENEWAL_INTERVAL.toMillis();
+            Future<?> renewals = scheduler.schedule("admin-certificates", certificates::renew, intervalMs, intervalMs);
+            parts.push("admin endpoint's renewals", () -> renewals.cancel(false));
+        });
+        running.ifPresent(endpoint -> {
+            exposure(config, config.adminListener().orElseThrow()).ifPresent(LOG::warn);
+            parts.push("admin endpoint's pages", endpoint.show(broker.get()));
+            LOG.info("The live page, metrics and health are at {}", endpoint.url());
+        });
     }
 
     /** A warning if other hosts can read what the ACLs hide, or can see the users' passwords on the network. */

@@ -138,7 +138,8 @@ public final class BrokerAssembly {
             NodeRegistration registrar,
             OutgoingSecurity outgoing,
             Optional<OutgoingSecurity> controlPlane,
-            BrokerMetrics metrics) {
+            BrokerMetrics metrics,
+            InSyncProbe inSync) {
         /** The security of requests from and to the controller. */
         OutgoingSecurity control() {
             return controlPlane.orElse(outgoing);
@@ -200,6 +201,9 @@ public final class BrokerAssembly {
         Policies policies = loadPlugins();
         RequestServer server = parts.keep("listeners", new RequestServer(PartSettings.network(config)));
         Storage storage = lockLogDirs();
+        Metrics sensors = openSensors();
+        AdminListener admin = new AdminListener(config, parts);
+        admin.open(sensors);
         InitialState initial = StartupCalls.await(reading);
         ClusterConnection cluster = connecting.join();
 
@@ -207,7 +211,7 @@ public final class BrokerAssembly {
         int brokerId = BrokerIdentity.decide(config, cluster.znodes());
         Configuration configuration = followConfig(brokerId, cluster, initial, storage);
         bindListeners(server, configuration.current());
-        Metrics sensors = openSensors(server);
+        server.measureIn(sensors);
         Member self = identify(brokerId, configuration.current(), cluster, server, storage, sensors);
         DynamicListeners listeners = followListeners(self, configuration, server, storage, sensors);
         // The controller reads the topics in the background, while the logs are opened.
@@ -228,8 +232,9 @@ public final class BrokerAssembly {
         CompletableFuture<Coordinators> coordinating = new CompletableFuture<>();
         CompletableFuture<ReplicaManager> replicating = new CompletableFuture<>();
         Supplier<HealthReport> health = () -> health(self, storage, controller, replicating);
-        new AdminListener(config, parts, storage.scheduler())
-                .serve(() -> insight(
+        admin.show(
+                storage.scheduler(),
+                () -> insight(
                         self,
                         controller,
                         channel,
@@ -278,6 +283,7 @@ public final class BrokerAssembly {
         orderShutdown(self, server, controller, faults);
         ApiRouter router = apis.router(() -> withFindings(health.get(), shortage, incompatible));
         registerAndServe(self, storage, server, listeners, controller, router);
+        watchRejoin(self, storage, controller, replicas, unannounced);
         watchDisks(self, storage, server, controller);
         checkAdvertisedAddress(self, configuration.current(), server);
         startHealing(self, controller);
@@ -290,6 +296,7 @@ public final class BrokerAssembly {
                 controller::controllerId,
                 channel::send,
                 storage::isStalled,
+                self.inSync()::obstacle,
                 self.metrics()::become,
                 controlledShutdown,
                 faults);
@@ -378,10 +385,8 @@ public final class BrokerAssembly {
     }
 
     /** All parts share one registry, since each registry registers a bean with the same name. */
-    private Metrics openSensors(RequestServer server) {
-        Metrics sensors = parts.keep("sensors", MetricReporters.newSensors(config, sensorClock));
-        server.measureIn(sensors);
-        return sensors;
+    private Metrics openSensors() {
+        return parts.keep("sensors", MetricReporters.newSensors(config, sensorClock));
     }
 
     private Member identify(
@@ -411,7 +416,8 @@ public final class BrokerAssembly {
                 new NodeRegistration(config, cluster, evidence),
                 outgoing,
                 controlPlane,
-                metrics);
+                metrics,
+                new InSyncProbe(metrics::state));
     }
 
     private LocalControllerNode createController(Member self) {
@@ -543,6 +549,7 @@ public final class BrokerAssembly {
                 self.registration().endpoints().stream().map(Endpoint::host).collect(Collectors.toSet()),
                 () -> self.metrics().state() == BrokerState.RUNNING,
                 storage::isStalled,
+                self.inSync()::obstacle,
                 health,
                 config.interBrokerListenerName(),
                 metadata,
@@ -725,6 +732,25 @@ public final class BrokerAssembly {
         controller.start();
         server.serve(config.hasBrokerRole() ? router : new ControllerOnlyHandler(router, controller));
         self.metrics().become(BrokerState.RUNNING);
+    }
+
+    private void watchRejoin(
+            Member self,
+            Storage storage,
+            LocalControllerNode controller,
+            ReplicaManager replicas,
+            UnannouncedTopics unannounced) {
+        Supplier<Optional<String>> check = config.hasBrokerRole()
+                ? new RejoinCheck(
+                        self.id(),
+                        metadata,
+                        unannounced,
+                        replicas.partitions(),
+                        self.cluster().znodes())
+                : () -> controller.controllerId().isPresent()
+                        ? Optional.empty()
+                        : Optional.of("Waiting for the election of a controller");
+        parts.push("in-sync probe", self.inSync().start(storage.scheduler(), check));
     }
 
     private void watchDisks(Member self, Storage storage, RequestServer server, LocalControllerNode controller) {

@@ -3,6 +3,7 @@ package io.regent.broker.lifecycle;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.metadata.Endpoint;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -20,6 +21,7 @@ import org.apache.kafka.metadata.BrokerState;
  * @param controllerId the active controller, as {@code /controller} names it
  * @param toController sends a request to the controller, with a timeout in milliseconds
  * @param isStalled whether a disk of the node has stalled
+ * @param syncObstacle why the node does not count as in sync; empty from its rejoining until its shutdown
  * @param state sets the state that the node's metrics report
  * @param controlledShutdown moves the node's leaders to other brokers, and blocks meanwhile
  */
@@ -30,6 +32,7 @@ public record RunningNode(
         Supplier<OptionalInt> controllerId,
         BiFunction<AbstractRequest.Builder<?>, Long, CompletableFuture<ClientResponse>> toController,
         BooleanSupplier isStalled,
+        Supplier<Optional<String>> syncObstacle,
         Consumer<BrokerState> state,
         Runnable controlledShutdown,
         ProcessFaults faults) {}

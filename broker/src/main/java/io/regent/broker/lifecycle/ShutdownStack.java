@@ -24,6 +24,11 @@ public final class ShutdownStack {
         parts.push(new Part(name, end));
     }
 
+    /** Adds a part that is closed after all others. */
+    public synchronized void closeLast(String name, AutoCloseable end) {
+        parts.addLast(new Part(name, end));
+    }
+
     /** Pushes a part and returns it. */
     public <T extends AutoCloseable> T keep(String name, T part) {
         push(name, part);

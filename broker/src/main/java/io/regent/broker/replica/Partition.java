@@ -69,6 +69,7 @@ public final class Partition {
     private volatile int leaderEpoch = NO_EPOCH;
     private volatile int followedPartitionEpoch = NO_EPOCH;
     private volatile boolean leaderLost;
+    private volatile boolean hasCaughtUp;
     private volatile LeaderConfirmation confirmation = LeaderConfirmation.NONE;
 
     Partition(TopicPartition topicPartition, PartitionContext context) {
@@ -106,6 +107,20 @@ public final class Partition {
     /** Whether this broker follows a leader that no longer serves the partition. This broker may be the next leader. */
     public boolean awaitsRole() {
         return leaderLost && leader.isEmpty();
+    }
+
+    /** Called by the fetcher when the log has reached the leader's high watermark. */
+    public void markCaughtUp() {
+        if (!hasCaughtUp) {
+            hasCaughtUp = true;
+        }
+    }
+
+    Rejoin.Progress progress() {
+        if (isAdding(context.brokerId()) || assignment.removing().contains(context.brokerId())) {
+            return Rejoin.Progress.MOVING;
+        }
+        return hasCaughtUp || isLeader() ? Rejoin.Progress.CAUGHT_UP : Rejoin.Progress.BEHIND;
     }
 
     public boolean isLeader() {

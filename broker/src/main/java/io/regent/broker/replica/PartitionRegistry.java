@@ -49,6 +49,12 @@ public final class PartitionRegistry {
         return offline.contains(partition);
     }
 
+    public Rejoin.Progress progress(TopicPartition partition) {
+        return find(partition)
+                .map(Partition::progress)
+                .orElse(isOffline(partition) ? Rejoin.Progress.OFFLINE : Rejoin.Progress.BEHIND);
+    }
+
     public Optional<Partition> find(TopicPartition partition) {
         return Optional.ofNullable(online.get(partition));
     }

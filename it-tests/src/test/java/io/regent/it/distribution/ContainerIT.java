@@ -233,6 +233,30 @@ class ContainerIT {
     }
 
     @Test
+    void aZooKeeperServerIsAliveWithoutAQuorumAndInSyncOnceItHasJoinedOne() throws Exception {
+        String servers = "initLimit=30\nsyncLimit=30\nserver.1=127.0.0.1:%d:%d\nserver.2=127.0.0.1:%d:%d\n"
+                .formatted(TestPorts.next(), TestPorts.next(), TestPorts.next(), TestPorts.next());
+        try (HandRunContainer first = startMember(1, servers)) {
+            assertThat(first.awaitHealth("join a quorum", "in-sync").exitCode()).isOne();
+            first.health("live").succeeded();
+
+            try (HandRunContainer second = startMember(2, servers)) {
+                second.awaitInSync();
+                first.awaitInSync();
+            }
+            first.health("in-sync").succeeded();
+        }
+    }
+
+    private HandRunContainer startMember(int id, String servers) throws IOException {
+        HandRunContainer member = new HandRunContainer(directory.resolve("server" + id));
+        member.write("data/myid", id + "\n");
+        Path file = member.write(
+                "zoo.cfg", servers + "clientPort=" + TestPorts.next() + "\ndataDir=" + member.path("data"));
+        return member.start("zookeeper", file.toString());
+    }
+
+    @Test
     void aBrokerThatHasNotReportedForLongIsUnhealthy() throws Exception {
         try (HandRunContainer container = new HandRunContainer(directory)) {
             container.write(
@@ -293,6 +317,8 @@ class ContainerIT {
 
             brokers.forEach(HandRunContainer::awaitHealthy);
             ensemble.health().succeeded();
+            ensemble.awaitInSync();
+            brokers.forEach(HandRunContainer::awaitInSync);
             assertThat(ensemble.shell("echo one | regent produce orders" + bootstrap + "; regent topic describe orders"
                                     + bootstrap)
                             .succeeded())

@@ -91,20 +91,29 @@ final class HandRunContainer implements AutoCloseable {
         return run("sh", "-ec", commands);
     }
 
-    PeerProcess.Result health() throws IOException, InterruptedException {
-        return PeerProcess.run(List.of(SCRIPTS.resolve("health").toString()), variables, "");
+    PeerProcess.Result health(String... probe) throws IOException, InterruptedException {
+        return PeerProcess.run(
+                Stream.concat(Stream.of(SCRIPTS.resolve("health").toString()), Stream.of(probe))
+                        .toList(),
+                variables,
+                "");
     }
 
     /** Waits until the health check prints this. */
-    PeerProcess.Result awaitHealth(String text) {
+    PeerProcess.Result awaitHealth(String text, String... probe) {
         return Awaitility.await()
                 .atMost(ItCluster.TIMEOUT.multipliedBy(2))
                 .failFast(() -> assertThat(server.isAlive()).as(log()).isTrue())
-                .until(this::health, result -> result.output().contains(text));
+                .until(() -> health(probe), result -> result.output().contains(text));
     }
 
     void awaitHealthy() {
         awaitHealth(" serves").succeeded();
+    }
+
+    void awaitInSync() {
+        awaitHealth("has joined", "in-sync").succeeded();
+        awaitHealth("responds", "live").succeeded();
     }
 
     String log() throws IOException {

@@ -6,6 +6,7 @@ import io.regent.broker.BrokerServer;
 import io.regent.broker.config.PropertiesFile;
 import io.regent.cli.common.BrokerArguments;
 import io.regent.container.Container;
+import io.regent.container.Probes;
 import io.regent.local.cluster.ClusterFiles;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
@@ -38,9 +39,11 @@ final class BrokerCommand implements Runnable {
 
     /** Returns when the broker has stopped. */
     static void serve(Path file, Map<String, String> overrides, PrintWriter out) {
+        Probes probes = Probes.start("The node is starting: it waits for ZooKeeper, or loads its logs");
         BrokerServer server = System.getenv(Container.ROOT_VARIABLE) == null
                 ? start(file, overrides)
                 : startInContainer(file, overrides);
+        probes.follow(server::syncObstacle);
         long sinceStartMs = System.currentTimeMillis()
                 - ManagementFactory.getRuntimeMXBean().getStartTime();
         out.println(server.title() + " serves on " + String.join(", ", server.listeners()) + " after " + sinceStartMs

@@ -1,5 +1,6 @@
 package io.regent.cli;
 
+import io.regent.container.Probes;
 import io.regent.local.node.ZooKeeperConfig;
 import io.regent.local.node.ZooKeeperNode;
 import java.io.PrintWriter;
@@ -7,6 +8,8 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -33,6 +36,8 @@ final class ZooKeeperCommand implements Runnable {
 
     @Override
     public void run() {
+        Probes probes = Probes.start("Waiting for ZooKeeper to load its data and join a quorum;"
+                + " in Kubernetes, the servers' Service needs publishNotReadyAddresses: true");
         PrintWriter out = spec.commandLine().getOut();
         Service service = Service.ofThisProcess();
         ZooKeeperConfig config = service.parse(this::load);
@@ -40,7 +45,11 @@ final class ZooKeeperCommand implements Runnable {
         if (!config.getDataLogDir().equals(config.getDataDir())) {
             service.warnOfTemporary("dataLogDir", List.of(config.getDataLogDir().toPath()));
         }
-        new ZooKeeperNode(config, out::println).serve();
+        Consumer<String> onServing = line -> {
+            out.println(line);
+            probes.follow(Optional::empty);
+        };
+        new ZooKeeperNode(config, onServing).serve();
     }
 
     private ZooKeeperConfig load() {

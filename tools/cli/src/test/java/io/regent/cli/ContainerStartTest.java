@@ -3,6 +3,8 @@ package io.regent.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ContainerStartTest {
     private static final Path SCRIPT = Path.of("../..", "dist", "container", "start");
-    private static final List<String> BROKER = List.of("broker", "/opt/regent/server.properties");
 
     @TempDir
     private Path directory;
@@ -25,16 +26,12 @@ class ContainerStartTest {
     @Test
     void noValueOfAVariableAppearsInTheArguments() throws Exception {
         assertThat(start(Map.of("KAFKA_BROKER_ID", "1", "KAFKA_PLUGIN_TOKEN", "s3cret")))
-                .isEqualTo(BROKER);
+                .containsExactly("broker", directory + "/opt/regent/server.properties");
     }
 
     @Test
     void argumentsAreAnotherCommand() throws Exception {
-        assertThat(start(
-                        Map.of("KAFKA_BROKER_ID", "1", "REGENT_CONTAINER_ROOT", directory.toString()),
-                        "drill",
-                        "--kills",
-                        "2"))
+        assertThat(start(Map.of("KAFKA_BROKER_ID", "1"), "drill", "--kills", "2"))
                 .containsExactly("drill", "--kills", "2");
     }
 
@@ -52,15 +49,46 @@ class ContainerStartTest {
 
     @Test
     void kafkasScriptForABrokerStartsRegents() throws Exception {
-        assertThat(start(
-                        Map.of("REGENT_CONTAINER_ROOT", directory.toString()),
-                        "kafka-server-start.sh",
-                        "my.properties"))
+        assertThat(start(Map.of(), "kafka-server-start.sh", "my.properties"))
                 .containsExactly("broker", "my.properties");
         assertThat(directory.resolve("regent.env"))
                 .as("the broker takes no keys from variables")
                 .content()
                 .doesNotContain("REGENT_CONTAINER_ROOT");
+    }
+
+    @Test
+    void aRestartedContainerIsAliveAtOnceAndForgetsThatItWasInSync() throws Exception {
+        Path reports = Files.createDirectories(directory.resolve("dev/shm"));
+        Files.writeString(
+                reports.resolve("regent-in-sync"), ProcessHandle.current().pid() + " running\n");
+        String probes =
+                "for probe in live in-sync other; do " + SCRIPT.resolveSibling("health") + " $probe || echo $?; done";
+
+        assertThat(start(Map.of("CUSTOM_INIT_SCRIPT", probes)))
+                .startsWith("The process runs", "No server has started", "1", "Usage: health [live | in-sync]", "2");
+    }
+
+    @Test
+    void bitnamisJobCanWaitForAPortAndWriteItsClientsFile() throws Exception {
+        try (ServerSocket broker = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            String job = """
+                    wait-for-port --host=127.0.0.1 --state=inuse --timeout=120 $PORT
+                    wait-for-port --host 127.0.0.1 --state free --timeout 0 $PORT 2>/dev/null || echo $?
+                    wait-for-port --state=open $PORT 2>/dev/null || echo $?
+                    . ../../dist/container/libkafka.sh
+                    ! is_empty_value "$UNSET" && echo wrong
+                    kafka_common_conf_set "$FILE" word 'a "%s" &'
+                    grep . "$FILE"
+                    """;
+
+            assertThat(start(
+                            Map.of("PORT", Integer.toString(broker.getLocalPort()), "FILE", directory + "/client"),
+                            "bash",
+                            "-ec",
+                            job))
+                    .containsExactly("1", "2", "word=a \"%s\" &");
+        }
     }
 
     @Test
@@ -96,6 +124,7 @@ class ContainerStartTest {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().clear();
         builder.environment().put("PATH", directory + ":/usr/bin:/bin");
+        builder.environment().put("REGENT_CONTAINER_ROOT", directory.toString());
         builder.environment().putAll(environment);
         Process process = builder.start();
         List<String> lines = new String(process.getInputStream().readAllBytes(), UTF_8)

@@ -121,6 +121,20 @@ class LauncherScriptTest {
     }
 
     @Test
+    void aShareOfTheMemoryReplacesOnlyTheFixedHeapLimit() throws Exception {
+        Files.copy(
+                Path.of("../../conf/broker.jvm"),
+                Files.createDirectory(home.resolve("conf")).resolve("broker.jvm"));
+
+        assertThat(run(
+                        java("25", release("25", "Any")),
+                        Map.of("KAFKA_HEAP_OPTS", "-XX:MaxRAMPercentage=75"),
+                        "broker"))
+                .containsSubsequence("-XX:+UseG1GC", "-XX:MaxRAMPercentage=75")
+                .noneMatch(argument -> argument.matches("(-Xmx|@|#).*"));
+    }
+
+    @Test
     void aBrokerTakesKafkasHeapOptionsUnlessItHasRegents() throws Exception {
         Path java = java("25", release("25", "Any"));
 
@@ -132,11 +146,12 @@ class LauncherScriptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"check", "replicas", "maintenance", "backup", "migrate"})
-    void aCommandThatReadsZooKeeperGetsTheLoginAndPlugInsOfTheNodeButNotItsJmxPort(String command) throws Exception {
-        Map<String, String> ofNode = Map.of("KAFKA_OPTS", "-Da=1", "CLASSPATH", "/plugins/*", "JMX_PORT", "9999");
+    void aCommandThatReadsZooKeeperGetsTheLoginAndPlugInsOfTheNodeButNotItsPorts(String command) throws Exception {
+        String options = "-javaagent:exporter.jar=9999 -Da=1 -Xss2m -Dcom.sun.management.jmxremote.port=9999";
+        Map<String, String> ofNode = Map.of("KAFKA_OPTS", options, "CLASSPATH", "/plugins/*", "JMX_PORT", "9999");
         assertThat(run(java("25", release("25", "Any")), ofNode, command))
-                .contains("-Da=1", home + "/lib/cli-1.0.jar:/plugins/*", "-Xmx2g")
-                .noneMatch(line -> line.contains("jmxremote"));
+                .contains("-Da=1", home + "/lib/cli-1.0.jar:/plugins/*", "-Xmx2g", "-Xss2m")
+                .noneMatch(line -> line.contains("jmxremote") || line.startsWith("-javaagent"));
     }
 
     @ParameterizedTest

@@ -32,6 +32,9 @@ final class BitnamiLogins {
      * @return the SCRAM users that ZooKeeper must hold, with their passwords
      */
     static Map<String, String> forListeners(Draft draft) {
+        boolean storesUsers = draft.take("KAFKA_ZOOKEEPER_BOOTSTRAP_SCRAM_USERS")
+                .filter(value -> value.matches("(?i)true|yes|1"))
+                .isPresent();
         List<Draft.Listener> listeners = draft.listenersWith("SASL");
         if (listeners.isEmpty()) {
             return Map.of();
@@ -44,10 +47,11 @@ final class BitnamiLogins {
                 .flatMap(each -> mechanisms(draft, each).stream())
                 .anyMatch(ScramMechanism::isScram);
         // Who configures the logins in another way must not get the image's default user as well.
-        if (without.isEmpty() && !(hasScram && draft.has("client.passwords"))) {
+        boolean hasClients = !without.isEmpty() || (hasScram && draft.has("client.passwords"));
+        if (!hasClients && !(storesUsers && draft.has("inter.broker.password"))) {
             return Map.of();
         }
-        Map<String, String> users = clients(draft);
+        Map<String, String> users = hasClients ? clients(draft) : Map.of();
         String broker = draft.take("KAFKA_INTER_BROKER_USER").orElse(DEFAULT_USER);
         Optional<String> givenPassword = draft.take("KAFKA_INTER_BROKER_PASSWORD");
         String password = givenPassword.orElse(users.getOrDefault(broker, DEFAULT_PASSWORD));

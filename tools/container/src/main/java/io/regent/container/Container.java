@@ -3,6 +3,7 @@ package io.regent.container;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
+import io.regent.broker.assembly.AdminListener;
 import io.regent.common.Printable;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ public final class Container {
             Path file, Map<String, String> overrides, Map<String, String> variables, Consumer<String> halt) {
         ContainerFiles files =
                 ContainerFiles.under(Path.of(variables.get(ROOT_VARIABLE)).toAbsolutePath());
-        HealthFile health = new HealthFile(files);
+        HealthFile health = new HealthFile(files.path("/dev/shm/regent-health"));
         health.write(false, "The broker is starting");
         Setup setup = Setup.of(file.toAbsolutePath(), overrides, variables, files);
         LogLevels.apply(setup.logLevels());
@@ -68,7 +69,9 @@ public final class Container {
         }
         // Outside the image there is no default file.
         BrokerConfig config = Files.exists(file) ? BrokerConfig.load(file, keys) : BrokerConfig.fromMap(keys);
-        ScramUsers.store(setup.scramUsers(), config);
+        if (!setup.scramUsers().isEmpty()) {
+            AdminListener.serveDuring(config, () -> ScramUsers.store(setup.scramUsers(), config));
+        }
         BrokerServer broker = BrokerServer.start(config, halt);
 
         Container container = new Container(broker, zooKeeper, health);

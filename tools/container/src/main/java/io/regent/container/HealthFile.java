@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The line that {@code dist/container/health} reads: process id, state, time in seconds since 1970, and a sentence.
+ * A line that {@code dist/container/health} reads: process id, state, time in seconds since 1970, and a sentence.
  * Thread-safe.
  */
 final class HealthFile {
@@ -22,9 +22,9 @@ final class HealthFile {
     private boolean isFinal;
     private boolean hasWarned;
 
-    /** The file is in shared memory, which is writable even in a read-only container, and empty after a restart. */
-    HealthFile(ContainerFiles files) {
-        this.file = files.path("/dev/shm/regent-health");
+    /** @param file in shared memory, which is writable even in a read-only container */
+    HealthFile(Path file) {
+        this.file = file;
     }
 
     synchronized void write(boolean isHealthy, String sentence) {

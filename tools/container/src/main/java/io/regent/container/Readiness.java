@@ -57,7 +57,8 @@ final class Readiness {
         if (isAnnounced && !broker.liveBrokerIds().contains(broker.brokerId())) {
             return Optional.of(
                     "The controller has not reached this broker; brokers must be able to connect to the inter-broker listener among "
-                            + String.join(", ", broker.listeners()) + " (KAFKA_ADVERTISED_LISTENERS)");
+                            + String.join(", ", broker.listeners()) + " (KAFKA_ADVERTISED_LISTENERS)."
+                            + " In Kubernetes, its Service needs publishNotReadyAddresses: true");
         }
         missing.removeIf(topic -> broker.topicNames().contains(topic.name()));
         if (missing.isEmpty()) {

@@ -19,9 +19,6 @@ final class ScramUsers {
 
     /** Replaces the credentials of these users, and keeps their quotas. Blocks. */
     static void store(Map<String, String> passwords, BrokerConfig config) {
-        if (passwords.isEmpty()) {
-            return;
-        }
         ClusterConnection cluster = ClusterConnection.open(config);
         try {
             EntityConfigs configs = new EntityConfigs(cluster.session());

@@ -31,8 +31,9 @@ final class Volumes {
     private static final Pattern FOR_THE_BROKER =
             Pattern.compile("(?i).*(kafka|bitnami|zookeeper|data|logs?\\b|initdb|server\\.properties).*");
 
-    /** What the broker reads in these is named by other variables. */
-    private static final List<String> FOR_SECRETS = List.of("/etc/kafka/secrets", "/run/secrets", "/proc", "/sys");
+    /** Other variables name what the broker reads among the secrets. The engine mounts the rest by itself. */
+    private static final List<String> NEVER_REPORTED =
+            List.of("/etc/kafka/secrets", "/run/secrets", "/proc", "/sys", "/dev/termination-log");
 
     private final Draft draft;
     private final ContainerFiles files;
@@ -133,7 +134,7 @@ final class Volumes {
         List<Path> used = Stream.of(
                         logDirs,
                         otherFiles,
-                        FOR_SECRETS.stream().map(files::path).toList())
+                        NEVER_REPORTED.stream().map(files::path).toList())
                 .flatMap(List::stream)
                 .toList();
         String where = "the broker's records are in " + names(logDirs) + " (KAFKA_LOG_DIRS)";

@@ -62,7 +62,7 @@ class SetupTest {
         write(
                 "proc/self/mountinfo",
                 "1 0 0:1 / / rw\n2 1 8:1 /var/lib/docker/volumes/" + "a".repeat(64) + "/_data /data rw\n");
-        mount("/etc/hosts", "/dev/shm");
+        mount("/etc/hosts", "/dev/shm", "/dev/termination-log");
     }
 
     @Test
@@ -276,6 +276,30 @@ class SetupTest {
                 .isEqualTo(Map.of("username", "broker", "password", "s3cret-b"));
         assertThat(options(setup, ZkSecurity.JAAS_CONFIG)).isEqualTo(Map.of("username", "zk", "password", "s3cret-z"));
         assertThat(arguments + " " + setup.notes() + setup).doesNotContain("s3cret");
+        assertThat(setup.warnings()).isEmpty();
+    }
+
+    @Test
+    void theAddressOfAServiceIsNoPort() throws Exception {
+        Setup setup = setup(ZOOKEEPER, "KAFKA_JMX_PORT=tcp://h:1", "JMX_PORT=5555", "REGENT_ZOOKEEPER_PORT=tcp://h:2");
+
+        assertThat(environment).containsEntry("JMX_PORT", "5555");
+        assertThat(setup.zooKeeper()).isEmpty();
+    }
+
+    @Test
+    void bitnamisChartGetsTheScramUserOfItsBrokersAndNoDefaultUser() throws Exception {
+        Setup setup = setup(
+                ZOOKEEPER,
+                "KAFKA_LISTENERS=SASL_PLAINTEXT://:9092",
+                "KAFKA_OPTS=-Djava.security.auth.login.config=jaas.conf",
+                "KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL=SCRAM-SHA-512",
+                "KAFKA_ZOOKEEPER_BOOTSTRAP_SCRAM_USERS=true",
+                "KAFKA_INTER_BROKER_USER=broker",
+                "KAFKA_INTER_BROKER_PASSWORD=s3cret");
+
+        assertThat(setup.scramUsers()).isEqualTo(Map.of("broker", "s3cret"));
+        assertThat(setup.overrides()).doesNotContainKey("zookeeper.bootstrap.scram.users");
         assertThat(setup.warnings()).isEmpty();
     }
 

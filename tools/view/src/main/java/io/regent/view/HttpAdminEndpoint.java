@@ -1,15 +1,18 @@
 package io.regent.view;
 
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
 import io.regent.admin.reading.ClusterReadings;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight;
+import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.view.cluster.ClusterJson;
 import io.regent.view.metrics.BrokerMetricsText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Serves a broker's metrics, its health, the cluster as JSON and the live page, with the JDK's HTTP server.
@@ -20,18 +23,16 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
     private static final int BACKLOG = 50;
 
     @Override
-    public Running serve(InetSocketAddress address, Protection protection, BrokerInsight broker) throws IOException {
+    public Running serve(InetSocketAddress address, Protection protection) throws IOException {
         InetSocketAddress resolved = new InetSocketAddress(address.getHostString(), address.getPort());
         if (resolved.isUnresolved()) {
             throw new IOException("the host name cannot be resolved");
         }
         HttpServer server = bind(resolved, protection);
         RequestThreads threads = new RequestThreads();
-        ClusterReadings readings = new ClusterReadings(broker, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        ClusterJson cluster = new ClusterJson(broker, readings);
-        BrokerMetricsText metrics = new BrokerMetricsText(broker.sensors(), readings);
-        AllowedHosts hosts = AllowedHosts.of(address.getHostString(), broker.hosts());
-        server.createContext("/", new Pages(broker, cluster, metrics, hosts, new BasicLogin(protection.users())))
+        AtomicReference<HttpHandler> pages =
+                new AtomicReference<>(Pages.onlyAlive("The node is starting, and waits for ZooKeeper"));
+        server.createContext("/", exchange -> pages.get().handle(exchange))
                 .getFilters()
                 .add(threads);
         server.setExecutor(threads);
@@ -42,17 +43,32 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
                         : address.getHostString())
                 + ":" + server.getAddress().getPort() + "/";
         return new Running() {
+            private final ShutdownStack shown = new ShutdownStack();
+
             @Override
             public String url() {
                 return url;
             }
 
             @Override
+            public AutoCloseable show(BrokerInsight broker) {
+                ClusterReadings readings =
+                        new ClusterReadings(broker, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                ClusterJson cluster = new ClusterJson(broker, readings);
+                BrokerMetricsText metrics = new BrokerMetricsText(broker.sensors(), readings);
+                AllowedHosts hosts = AllowedHosts.of(address.getHostString(), broker.hosts());
+                pages.set(new Pages(broker, cluster, metrics, hosts, new BasicLogin(protection.users())));
+                shown.push("readings", readings);
+                shown.push("cluster's history", cluster);
+                shown.push("pages", () -> pages.set(Pages.onlyAlive("The node is shutting down")));
+                return shown::closeAll;
+            }
+
+            @Override
             public void close() {
                 server.stop(0);
                 threads.close();
-                cluster.close();
-                readings.close();
+                shown.closeAll();
             }
         };
     }

@@ -19,6 +19,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -48,7 +49,7 @@ final class Pages implements HttpHandler {
             "text/css; charset=utf-8");
 
     /** Probes of load balancers and containers cannot always log in, and these paths show no names. */
-    private static final Set<String> WITHOUT_LOGIN = Set.of("/healthz", "/readyz");
+    private static final Set<String> WITHOUT_LOGIN = Set.of("/healthz", "/readyz", "/livez", "/insyncz");
 
     private final BrokerInsight broker;
     private final ClusterJson cluster;
@@ -62,6 +63,19 @@ final class Pages implements HttpHandler {
         this.metrics = metrics;
         this.hosts = hosts;
         this.login = login;
+    }
+
+    /** Stands in while there is no broker to show. It reveals nothing, so it checks neither host nor login. */
+    static HttpHandler onlyAlive(String reason) {
+        return exchange -> {
+            try (exchange) {
+                exchange.getResponseHeaders().set("Cache-Control", "no-store");
+                switch (exchange.getRequestURI().getPath()) {
+                    case "/healthz", "/livez" -> reply(exchange, 200, "ok");
+                    default -> reply(exchange, 503, reason);
+                }
+            }
+        };
     }
 
     /** Writes the body of a response. */
@@ -122,7 +136,11 @@ final class Pages implements HttpHandler {
                     metrics.writeTo(text);
                     text.flush();
                 });
-            case "/healthz" -> reply(exchange, 200, "ok");
+            case "/healthz", "/livez" -> reply(exchange, 200, "ok");
+            case "/insyncz" -> {
+                Optional<String> obstacle = broker.syncObstacle().get();
+                reply(exchange, obstacle.isEmpty() ? 200 : 503, obstacle.orElse("ok"));
+            }
             case "/readyz" -> readiness(exchange);
             case "/cluster" -> json(exchange, (out, wanted) -> cluster.write(out, ClusterQuery.of(wanted)));
             case "/cluster/topics" ->
@@ -228,7 +246,10 @@ final class Pages implements HttpHandler {
     private static void file(HttpExchange exchange, String path) throws IOException {
         String name = path.equals("/") ? "live.html" : FILE.matcher(path).matches() ? path.substring(1) : null;
         if (name == null || Pages.class.getResource(name) == null) {
-            reply(exchange, 404, "Not found. The available paths are /, /cluster, /metrics, /healthz and /readyz.");
+            reply(
+                    exchange,
+                    404,
+                    "Not found. The available paths are /, /cluster, /metrics, /healthz, /readyz, /livez and /insyncz.");
             return;
         }
         try (InputStream file = Pages.class.getResourceAsStream(name)) {

@@ -67,6 +67,7 @@ public final class FakeCluster implements ControllerInsight {
                 Set.of("broker-1.example"),
                 () -> serving,
                 () -> health.stalled(),
+                Optional::empty,
                 () -> health,
                 LISTENER,
                 metadata,

@@ -45,13 +45,13 @@ class HttpAdminEndpointTest {
     @AutoClose
     private AdminEndpoint.Running endpoint;
 
+    private AutoCloseable pages;
+
     @BeforeEach
     void serve() throws IOException {
         endpoint = new HttpAdminEndpoint()
-                .serve(
-                        InetSocketAddress.createUnresolved("127.0.0.1", 0),
-                        AdminEndpoint.Protection.NONE,
-                        cluster.insight());
+                .serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), AdminEndpoint.Protection.NONE);
+        pages = endpoint.show(cluster.insight());
     }
 
     private HttpResponse<String> get(String path) throws Exception {
@@ -85,6 +85,15 @@ class HttpAdminEndpointTest {
 
         cluster.serving = true;
         assertThat(get("/readyz").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void aBrokerThatClosesItsLogsIsAliveButNotInSync() throws Exception {
+        pages.close();
+
+        assertThat(get("/livez").statusCode()).isEqualTo(200);
+        assertThat(get("/insyncz").statusCode()).isEqualTo(503);
+        assertThat(get("/cluster").body()).isEqualTo("The node is shutting down\n");
     }
 
     @Test

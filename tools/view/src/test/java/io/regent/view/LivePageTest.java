@@ -64,10 +64,8 @@ class LivePageTest {
     @BeforeEach
     void serve() throws IOException {
         endpoint = new HttpAdminEndpoint()
-                .serve(
-                        InetSocketAddress.createUnresolved("127.0.0.1", 0),
-                        AdminEndpoint.Protection.NONE,
-                        cluster.insight());
+                .serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), AdminEndpoint.Protection.NONE);
+        endpoint.show(cluster.insight());
     }
 
     @AfterEach

@@ -71,10 +71,8 @@ class PromisedRoutesTest {
                 "billing", new FakeBrokers.StoredGroup(Map.of(sound, 0L), Map.of("one", List.of(sound))));
         cluster.brokers.failedDisk.add(1);
         endpoint = new HttpAdminEndpoint()
-                .serve(
-                        InetSocketAddress.createUnresolved("127.0.0.1", 0),
-                        AdminEndpoint.Protection.NONE,
-                        cluster.insight());
+                .serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), AdminEndpoint.Protection.NONE);
+        endpoint.show(cluster.insight());
         cluster.announce(
                 List.of(1, 2),
                 List.of(

@@ -79,8 +79,8 @@ class ProtectedEndpointTest {
         endpoint = new HttpAdminEndpoint()
                 .serve(
                         InetSocketAddress.createUnresolved("127.0.0.1", 0),
-                        new AdminEndpoint.Protection(Optional.of(tls::newEngine), List.of(new Password(USER))),
-                        cluster.insight());
+                        new AdminEndpoint.Protection(Optional.of(tls::newEngine), List.of(new Password(USER))));
+        endpoint.show(cluster.insight());
     }
 
     /** Each call makes a new connection. */
@@ -109,6 +109,8 @@ class ProtectedEndpointTest {
         }
         assertThat(get("/healthz").statusCode()).isEqualTo(200);
         assertThat(get("/readyz").statusCode()).isEqualTo(200);
+        assertThat(get("/livez").statusCode()).isEqualTo(200);
+        assertThat(get("/insyncz").statusCode()).isEqualTo(200);
     }
 
     @Test

@@ -62,10 +62,8 @@ final class ServedCluster implements AutoCloseable {
     HttpResponse<String> get(String path) throws Exception {
         if (endpoint == null) {
             endpoint = new HttpAdminEndpoint()
-                    .serve(
-                            InetSocketAddress.createUnresolved("127.0.0.1", 0),
-                            AdminEndpoint.Protection.NONE,
-                            cluster.insight());
+                    .serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), AdminEndpoint.Protection.NONE);
+            endpoint.show(cluster.insight());
         }
         return client.send(
                 HttpRequest.newBuilder(URI.create(endpoint.url()).resolve(path)).build(),

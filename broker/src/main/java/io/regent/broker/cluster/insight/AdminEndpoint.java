@@ -16,13 +16,13 @@ import org.apache.kafka.common.config.types.Password;
  */
 public interface AdminEndpoint {
     /**
-     * Starts serving. The broker may still be starting.
+     * Starts serving. Until {@link Running#show} is called, it only says that the node is alive and starting.
      *
      * @param address the host as it was configured, and the port; 0 stands for any free port
      * @return the handle that stops the endpoint
      * @throws IOException when the address cannot be used
      */
-    Running serve(InetSocketAddress address, Protection protection, BrokerInsight broker) throws IOException;
+    Running serve(InetSocketAddress address, Protection protection) throws IOException;
 
     /**
      * How the endpoint is protected.
@@ -38,6 +38,12 @@ public interface AdminEndpoint {
     interface Running extends AutoCloseable {
         /** The endpoint's URL, as {@code http://host:port/} or {@code https://host:port/}. */
         String url();
+
+        /**
+         * Serves all paths, until the result is closed. From then on it only says that the node is alive and stopping.
+         * The broker may still be starting. Called once.
+         */
+        AutoCloseable show(BrokerInsight broker);
 
         @Override
         void close();

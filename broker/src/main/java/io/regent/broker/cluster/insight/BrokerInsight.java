@@ -26,6 +26,7 @@ import org.apache.kafka.common.network.ListenerName;
  * @param hosts the names and addresses under which the broker is known to clients
  * @param isServing whether the broker handles requests, and is not about to stop
  * @param isStalled whether a disk of the broker has stalled
+ * @param syncObstacle why the node does not count as in sync; empty from its rejoining until its shutdown
  * @param health what keeps partitions from taking writes; it looks at each partition
  * @param listener the listener whose addresses are shown for brokers
  * @param metadata the cluster, as the controller announced it
@@ -45,6 +46,7 @@ public record BrokerInsight(
         Set<String> hosts,
         BooleanSupplier isServing,
         BooleanSupplier isStalled,
+        Supplier<Optional<String>> syncObstacle,
         Supplier<HealthReport> health,
         ListenerName listener,
         MetadataCache metadata,

@@ -181,6 +181,9 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
             context.throttles().fetched(log, records.sizeInBytes());
             context.traffic().replicated(records.sizeInBytes(), partition.isAdding(context.brokerId()));
         }
+        if (log.logEndOffset() >= data.highWatermark()) {
+            partition.markCaughtUp();
+        }
         if (info.validBytes() <= 0) {
             FetchState same = state.at(log.logEndOffset(), state.lastFetchedEpoch());
             return records.sizeInBytes() == 0

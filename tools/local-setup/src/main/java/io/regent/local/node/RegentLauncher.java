@@ -72,6 +72,10 @@ public final class RegentLauncher implements NodeLauncher {
                 .ifPresent(heap -> {
                     // The initial heap in conf/broker.jvm may be larger than the given limit.
                     jvm.add("-Xms0");
+                    if (heap.stream().anyMatch(option -> option.startsWith("-XX:MaxRAM"))) {
+                        // The JVM ignores a share of the memory if there is a fixed limit.
+                        jvm.removeIf(option -> option.startsWith("-Xmx"));
+                    }
                     jvm.addAll(heap);
                 });
         return jvm;

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -15,12 +14,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.zookeeper.server.DatadirCleanupManager;
 import org.apache.zookeeper.server.ServerConfig;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.ZooKeeperServerMain;
 import org.apache.zookeeper.server.admin.AdminServer.AdminServerException;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog.DatadirException;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
-import org.apache.zookeeper.server.quorum.QuorumStats;
 
 /**
  * Runs a ZooKeeper server in this process, and announces in one line that it serves.
@@ -125,14 +124,11 @@ public final class ZooKeeperNode implements Runnable {
 
     /** Exposes the state of the peer that {@link QuorumPeerMain} creates. */
     private static final class EnsembleMember extends QuorumPeerMain {
-        private static final Set<String> SERVING = Set.of(
-                QuorumStats.Provider.LEADING_STATE,
-                QuorumStats.Provider.FOLLOWING_STATE,
-                QuorumStats.Provider.OBSERVING_STATE);
-
+        /** A peer has its role as soon as the votes are in, but its server runs only when it has the leader's data. */
         boolean serves() {
             QuorumPeer peer = quorumPeer;
-            return peer != null && SERVING.contains(peer.getServerState());
+            ZooKeeperServer server = peer == null ? null : peer.getActiveServer();
+            return server != null && server.isRunning();
         }
 
         String role() {

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 
 /**
@@ -162,6 +163,24 @@ public final class ClusterZnodes {
     /** The names of all topics, as ZooKeeper lists them. */
     public CompletableFuture<List<String>> topics() {
         return RetriedCall.call(session, handle -> handle.children(TopicZnode.PARENT));
+    }
+
+    /** Whether any topic has a replica on this broker. It reads all topics. */
+    public CompletableFuture<Boolean> hasReplicasOn(int brokerId) {
+        return topics().thenCompose(names -> RetriedCall.call(
+                        session,
+                        handle -> Calls.readAll(
+                                handle,
+                                names.stream().map(TopicZnode::path).toList(),
+                                session.settings().maxInFlight())))
+                .thenApply(read ->
+                        read.stream().flatMap(Optional::stream).anyMatch(topic -> hasReplicaOn(brokerId, topic)));
+    }
+
+    private static boolean hasReplicaOn(int brokerId, Znode topic) {
+        String name = topic.path().substring(TopicZnode.PARENT.length() + 1);
+        return Stream.of(decoded(() -> TopicZnode.decode(name, topic.data())).assignments())
+                .anyMatch(assignment -> assignment.replicas().contains(brokerId));
     }
 
     /** How many partitions a topic has; empty when there is no such topic. */

@@ -1,0 +1,46 @@
+package io.regent.broker.assembly;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.apache.kafka.metadata.BrokerState;
+import org.apache.kafka.server.util.Scheduler;
+
+/**
+ * Says whether a node has been in sync since its start. It then passes until the shutdown, so that the failure of a
+ * neighbour makes no healthy node unready. Thread-safe.
+ */
+final class InSyncProbe {
+    static final long CHECK_MS = 500;
+
+    private final Supplier<BrokerState> state;
+    private volatile Optional<String> awaited = Optional.of("The node is starting");
+
+    InSyncProbe(Supplier<BrokerState> state) {
+        this.state = state;
+    }
+
+    /** Repeats the check until it finds nothing to wait for, or the result is closed. */
+    AutoCloseable start(Scheduler scheduler, Supplier<Optional<String>> check) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        Runnable step = () -> {
+            awaited = awaited.flatMap(before -> check.get());
+            if (awaited.isEmpty()) {
+                done.complete(null);
+            }
+        };
+        Future<?> checks = scheduler.schedule("in-sync-probe", step, CHECK_MS, CHECK_MS);
+        var unused = done.thenRun(() -> checks.cancel(false));
+        return () -> done.complete(null);
+    }
+
+    /** Why the probe fails; empty if it passes. */
+    Optional<String> obstacle() {
+        return switch (state.get()) {
+            case RECOVERY -> Optional.of("The node is loading its logs or registering in ZooKeeper");
+            case PENDING_CONTROLLED_SHUTDOWN, SHUTTING_DOWN -> Optional.of("The node is shutting down");
+            default -> awaited;
+        };
+    }
+}

@@ -1,0 +1,3 @@
+#!/bin/sh
+# Starts a broker from a file, as Kafka's script does: kafka-server-start.sh FILE [--override KEY=VALUE]...
+exec "$(dirname "$(readlink -f "$0")")/../start" broker "$@"

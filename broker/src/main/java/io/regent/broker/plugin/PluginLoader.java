@@ -31,10 +31,12 @@ import org.slf4j.LoggerFactory;
 public final class PluginLoader extends URLClassLoader {
     private static final Logger LOG = LoggerFactory.getLogger(PluginLoader.class);
 
+    private static final String KAFKA = "org/apache/kafka/";
+
     /** Kafka's classes with the libraries in their signatures, the log, and ZooKeeper, which has plug-ins too. */
     private static final List<String> SHARED = List.of(
             "io/regent/",
-            "org/apache/kafka/",
+            KAFKA,
             "com/yammer/metrics/",
             "org/jose4j/",
             "joptsimple/",
@@ -73,7 +75,7 @@ public final class PluginLoader extends URLClassLoader {
         ClassPath all = ClassPath.parse(System.getProperty("java.class.path"));
         ClassPath plugins = all.filter(entry -> named.contains(entry) && !isAgent(entry));
         ClassPath regent = all.filter(entry -> !named.contains(entry));
-        if (collide(plugins, regent)) {
+        if (collide(plugins, regent) && plugins.entries().stream().noneMatch(PluginLoader::wouldBeSplit)) {
             Thread thread = Thread.currentThread();
             thread.setContextClassLoader(new PluginLoader(plugins, regent, thread.getContextClassLoader()));
         }
@@ -85,6 +87,18 @@ public final class PluginLoader extends URLClassLoader {
                 .filter(option -> option.startsWith("-javaagent:"))
                 .anyMatch(option ->
                         Path.of(option.split("[:=]", 3)[1]).toAbsolutePath().equals(jar));
+    }
+
+    /**
+     * Whether a plug-in has put some of its own classes into Kafka's packages, usually for access to their internals.
+     * Those are in the JVM's loader, and would link to second copies of its other classes. A jar that contains Kafka's
+     * client does not count.
+     */
+    static boolean wouldBeSplit(Path jar) {
+        ClassPath one = new ClassPath(List.of(jar));
+        return one.hasClassFile(file -> file.startsWith(KAFKA))
+                && !one.hasClassFile(file -> file.equals(KAFKA + "common/KafkaException.class"))
+                && one.hasClassFile(file -> !isShared(file));
     }
 
     static boolean collide(ClassPath plugins, ClassPath regent) {

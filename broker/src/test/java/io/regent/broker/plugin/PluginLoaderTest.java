@@ -14,6 +14,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PluginLoaderTest {
     @ParameterizedTest
     @CsvSource({
+        "com/example/Handler org/apache/kafka/common/network/Access, true",
+        "com/example/Handler org/apache/kafka/common/KafkaException, false",
+        "org/apache/kafka/tools/Tool, false",
+        "com/example/Handler, false"
+    })
+    void aPluginWithOwnClassesInAndOutsideKafkasPackagesWouldBeSplit(String classes, boolean split, @TempDir Path dir)
+            throws IOException {
+        Path file = dir.resolve("plugin.jar");
+        try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(file))) {
+            for (String name : classes.split(" ", -1)) {
+                jar.putNextEntry(new ZipEntry(name + ".class"));
+            }
+        }
+
+        assertThat(PluginLoader.wouldBeSplit(file)).isEqualTo(split);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "com/google/common/base/Splitter.class, true",
         "com/example/Reporter.class, false",
         "org/slf4j/Logger.class, false",

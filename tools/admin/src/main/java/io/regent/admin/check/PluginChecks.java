@@ -10,6 +10,7 @@ import io.regent.broker.security.acl.Authorizers;
 import io.regent.common.ExceptionText;
 import io.regent.controller.election.fitness.Finding;
 import io.regent.controller.election.fitness.Finding.Level;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,9 @@ final class PluginChecks {
                 BrokerIdentity.endpoints(config.advertisedListeners(), listener -> 0),
                 config.interBrokerListenerName());
         FutureTask<Optional<String>> trial = new FutureTask<>(() -> Authorizers.tryPlugin(config, server));
+        // What the plug-in prints must not become a part of the report, which may be JSON.
+        PrintStream out = System.out;
+        System.setOut(System.err);
         Thread.ofPlatform().daemon().name("authorizer").start(trial);
         try {
             return Uninterruptibles.getUninterruptibly(trial, AUTHORIZER_TIMEOUT)
@@ -79,6 +83,8 @@ final class PluginChecks {
             trial.cancel(true);
             return Findings.notChecked(
                     "the authorizer " + name, "it was not ready within " + AUTHORIZER_TIMEOUT.toSeconds() + " s");
+        } finally {
+            System.setOut(out);
         }
     }
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.regent.controller.election.fitness.Finding;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +63,7 @@ class PluginChecksTest {
         @Override
         public void configure(Map<String, ?> config) {
             fault = (String) config.get("fault");
+            System.out.println("configured by the check");
         }
 
         @Override
@@ -111,6 +115,21 @@ class PluginChecksTest {
         given.with("authorizer.class.name", Plugin.class.getName()).with("fault", fault);
 
         assertThat(findings()).extracting(Finding::level, Finding::code).containsExactly(tuple(level, code));
+    }
+
+    @Test
+    void whatAnAuthorizerPrintsStaysOutOfTheReport() {
+        given.with("authorizer.class.name", Plugin.class.getName()).with("fault", "none");
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = System.out;
+        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
+            assertThat(findings()).hasSize(1);
+        } finally {
+            System.setOut(out);
+        }
+
+        assertThat(printed.toString(StandardCharsets.UTF_8)).doesNotContain("configured by the check");
     }
 
     @Test

@@ -24,7 +24,6 @@ import io.regent.broker.cluster.feature.ClusterFeatureGate;
 import io.regent.broker.cluster.feature.FeatureMirror;
 import io.regent.broker.cluster.feature.FeatureUpdater;
 import io.regent.broker.cluster.feature.GroupsWithMembers;
-import io.regent.broker.cluster.feature.IncompatibleNodes;
 import io.regent.broker.cluster.feature.OrphanConverter;
 import io.regent.broker.cluster.feature.RetirementReporter;
 import io.regent.broker.cluster.feed.ConfigFeeds;
@@ -256,7 +255,6 @@ public final class BrokerAssembly {
         coordinating.complete(coordinators);
         startGroupConversions(self, features, coordinators.groups());
         BrokerShortage shortage = new BrokerShortage(config, metadata, BrokerShortage.START_GAP);
-        IncompatibleNodes incompatible = followIncompatibleNodes(self, features, controller, storage);
 
         BrokerApis apis = new BrokerApis(
                 configuration.dynamic(),
@@ -281,7 +279,7 @@ public final class BrokerAssembly {
         parts.push("fetch sessions", apis);
         ProcessFaults faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
         orderShutdown(self, server, controller, faults);
-        ApiRouter router = apis.router(() -> withFindings(health.get(), shortage, incompatible));
+        ApiRouter router = apis.router(() -> withFindings(health.get(), shortage, controller));
         registerAndServe(self, storage, server, listeners, controller, router);
         watchRejoin(self, storage, controller, replicas, unannounced);
         watchDisks(self, storage, server, controller);
@@ -327,15 +325,6 @@ public final class BrokerAssembly {
         var session = self.cluster().session();
         parts.push("conversion of groups", new RetirementReporter(self.id(), session, features, groups));
         parts.push("conversion of orphaned groups", new OrphanConverter(session, features, groups.orphans()));
-    }
-
-    private IncompatibleNodes followIncompatibleNodes(
-            Member self, FeatureMirror features, LocalControllerNode controller, Storage storage) {
-        IncompatibleNodes nodes = new IncompatibleNodes(self.cluster().znodes(), features, controller::isActive);
-        long periodMs = IncompatibleNodes.REFRESH_MS;
-        Future<?> reads = storage.scheduler().schedule("incompatible-nodes", nodes::refresh, periodMs, periodMs);
-        parts.push("search for incompatible nodes", () -> reads.cancel(false));
-        return nodes;
     }
 
     private FeatureUpdater startFeatureUpdates(Member self, FeatureMirror features, LocalControllerNode controller) {
@@ -651,7 +640,7 @@ public final class BrokerAssembly {
                 metadata,
                 unannounced,
                 authorizer,
-                names -> self.cluster().znodes().remainingTopics(names, config.deleteTopicEnable()));
+                lastUseMs -> self.cluster().znodes().remainingTopics(lastUseMs, config.deleteTopicEnable()));
     }
 
     private Coordinators startCoordinators(
@@ -784,8 +773,8 @@ public final class BrokerAssembly {
     }
 
     /** The file of a controller-only node need not have the brokers' replication factors. */
-    private HealthReport withFindings(HealthReport ofWrites, BrokerShortage shortage, IncompatibleNodes incompatible) {
-        return ofWrites.with(incompatible.describe(), List.of())
+    private HealthReport withFindings(HealthReport ofWrites, BrokerShortage shortage, LocalControllerNode controller) {
+        return ofWrites.with(controller.incompatibleNodes(), List.of())
                 .with(shortage.problems(System.nanoTime()), config.hasBrokerRole() ? shortage.warnings() : List.of());
     }
 

@@ -3,7 +3,6 @@ package io.regent.broker.coordination;
 import static org.apache.kafka.common.internals.Topic.GROUP_METADATA_TOPIC_NAME;
 
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import io.regent.broker.group.GroupContext;
 import io.regent.broker.group.convert.TopicSnapshot;
 import io.regent.broker.metadata.BrokerMetadata;
@@ -13,10 +12,10 @@ import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.metadata.TopicId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -28,7 +27,7 @@ public record MetadataGroupContext(
         MetadataCache metadata,
         UnannouncedTopics unannounced,
         Optional<Authorizer> authorizer,
-        Function<Set<String>, CompletableFuture<Map<String, TopicId>>> zooKeeper)
+        Function<Map<String, Long>, CompletableFuture<Map<String, TopicId>>> zooKeeper)
         implements GroupContext {
 
     @Override
@@ -52,17 +51,16 @@ public record MetadataGroupContext(
     }
 
     @Override
-    public CompletableFuture<Map<String, Uuid>> remainingTopics(Set<String> names) {
-        return zooKeeper
-                .apply(Sets.union(names, Set.of(GROUP_METADATA_TOPIC_NAME)))
-                .thenApply(found -> {
-                    // A ZooKeeper that has lost its data does not show that any topic was deleted.
-                    if (!found.containsKey(GROUP_METADATA_TOPIC_NAME)) {
-                        throw new IllegalStateException("ZooKeeper lacks the topic " + GROUP_METADATA_TOPIC_NAME);
-                    }
-                    return Maps.transformValues(
-                            found, id -> new Uuid(id.mostSignificantBits(), id.leastSignificantBits()));
-                });
+    public CompletableFuture<Map<String, Uuid>> remainingTopics(Map<String, Long> lastCommitMs) {
+        Map<String, Long> wanted = new HashMap<>(lastCommitMs);
+        wanted.putIfAbsent(GROUP_METADATA_TOPIC_NAME, Long.MAX_VALUE);
+        return zooKeeper.apply(wanted).thenApply(found -> {
+            // A ZooKeeper that has lost its data does not show that any topic was deleted.
+            if (!found.containsKey(GROUP_METADATA_TOPIC_NAME)) {
+                throw new IllegalStateException("ZooKeeper lacks the topic " + GROUP_METADATA_TOPIC_NAME);
+            }
+            return Maps.transformValues(found, id -> new Uuid(id.mostSignificantBits(), id.leastSignificantBits()));
+        });
     }
 
     private record SnapshotView(MetadataSnapshot snapshot) implements TopicSnapshot {

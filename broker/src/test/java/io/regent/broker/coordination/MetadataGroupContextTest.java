@@ -31,14 +31,14 @@ class MetadataGroupContextTest {
             metadata,
             new UnannouncedTopics(metadata, IDS.keySet()),
             Optional.empty(),
-            names -> CompletableFuture.completedFuture(Maps.filterKeys(stored, names::contains)));
+            names -> CompletableFuture.completedFuture(Maps.filterKeys(stored, names::containsKey)));
 
     @Test
     void aZooKeeperThatHasLostItsTopicsShowsNoDeletion() {
-        assertThat(context.remainingTopics(IDS.keySet())).isCompletedExceptionally();
+        assertThat(context.remainingTopics(Map.of("a", 0L, "b", 0L))).isCompletedExceptionally();
 
         stored.putAll(Map.of("__consumer_offsets", TopicId.NONE, "a", new TopicId(7, 1)));
-        assertThat(context.remainingTopics(IDS.keySet()).join())
+        assertThat(context.remainingTopics(Map.of("a", 0L, "b", 0L)).join())
                 .containsEntry("a", IDS.get("a"))
                 .doesNotContainKey("b");
     }

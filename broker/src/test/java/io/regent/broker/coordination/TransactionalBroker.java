@@ -112,7 +112,7 @@ final class TransactionalBroker implements AutoCloseable {
                         new MetadataCache(),
                         new UnannouncedTopics(new MetadataCache(), List.of()),
                         Optional.empty(),
-                        names -> CompletableFuture.completedFuture(Maps.toMap(names, name -> TopicId.NONE))));
+                        asked -> CompletableFuture.completedFuture(Maps.toMap(asked.keySet(), name -> TopicId.NONE))));
         groups.start(() -> 1);
         transactions = new TransactionService(
                 config,

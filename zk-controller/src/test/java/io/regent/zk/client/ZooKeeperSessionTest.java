@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
 import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.TopicId;
@@ -131,7 +132,7 @@ class ZooKeeperSessionTest {
     }
 
     @Test
-    void aRemainingTopicHasAnIdOnlyIfItWasCreatedWithIt() throws Exception {
+    void aRemainingTopicHasAnIdOnlyIfItWasCreatedWithItOrAfterItsLastUse() throws Exception {
         ClusterZnodes znodes = znodes("a");
         get(znodes.createRoots());
         TopicId id = new TopicId(7, 1);
@@ -143,7 +144,9 @@ class ZooKeeperSessionTest {
         zk.create("/admin/delete_topics/marked", null);
         zk.set("/brokers/topics/rewritten", content);
 
-        assertThat(get(znodes.remainingTopics(Set.of("new", "marked", "rewritten", "damaged", "gone", ".."), true)))
+        assertThat(get(znodes.remainingTopics(Map.of("rewritten", 1L), true))).isEqualTo(Map.of("rewritten", id));
+        Set<String> names = Set.of("new", "marked", "rewritten", "damaged", "gone", "..");
+        assertThat(get(znodes.remainingTopics(Maps.toMap(names, name -> Long.MAX_VALUE), true)))
                 .isEqualTo(Map.of("new", id, "rewritten", TopicId.NONE, "damaged", TopicId.NONE));
     }
 

@@ -34,6 +34,7 @@ import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -58,6 +59,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     private static final String NO_WARM_UP = "regent.no.warm.up";
 
     private final ControllerNode node;
+    private final ZkStore store;
     private final Consumer<Runnable> networkThreads;
     private final Optional<SocketPeerWatch> peers;
     private final Optional<JitWarmUp> warmUp;
@@ -71,12 +73,14 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
      */
     private LocalControllerNode(
             ControllerNode node,
+            ZkStore store,
             Consumer<Runnable> networkThreads,
             Optional<SocketPeerWatch> peers,
             Optional<JitWarmUp> warmUp,
             MetadataCache metadata,
             Function<ListenerName, Node> self) {
         this.node = node;
+        this.store = store;
         this.networkThreads = networkThreads;
         this.peers = peers;
         this.warmUp = warmUp;
@@ -143,6 +147,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         node.onStandingChanged(nodeRegistration::standingChanged);
         return new LocalControllerNode(
                 node,
+                store,
                 networkThreads,
                 peers,
                 warmUp,
@@ -213,6 +218,11 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     /** The brokers that this node suspects. */
     public Set<Integer> suspected() {
         return node.status().suspected();
+    }
+
+    /** As {@link ZkStore#incompatibleNodes}. */
+    public List<String> incompatibleNodes() {
+        return store.incompatibleNodes();
     }
 
     /** Makes this node a candidate in controller elections. */

@@ -90,10 +90,7 @@ public final class FeatureMirror implements ZkSession.Listener, AutoCloseable {
     /** Completes when the copy has every change that was made before this call. */
     CompletableFuture<Void> refresh() {
         return RetriedCall.call(
-                session,
-                handle -> handle.sync(FeatureZnode.PATH)
-                        .thenCompose(synced -> handle.read(FeatureZnode.PATH))
-                        .thenAccept(this::update));
+                session, handle -> handle.read(FeatureZnode.PATH).thenAccept(this::update));
     }
 
     private void update(Optional<Znode> found) {

@@ -106,7 +106,7 @@ class GroupsWithoutCoordinatorTest {
                         new MetadataCache(),
                         new UnannouncedTopics(new MetadataCache(), List.of()),
                         Optional.empty(),
-                        names -> CompletableFuture.completedFuture(Maps.toMap(names, name -> TopicId.NONE))));
+                        asked -> CompletableFuture.completedFuture(Maps.toMap(asked.keySet(), name -> TopicId.NONE))));
         coordinator.start(() -> 1);
         MetadataCache metadata = new MetadataCache();
         ApiRouter.Builder builder = ApiRouter.builder();

@@ -3,7 +3,6 @@ package io.regent.broker.group;
 import io.regent.broker.group.convert.TopicSnapshot;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.authorizer.Authorizer;
@@ -24,10 +23,12 @@ public interface GroupContext {
     boolean awaitsTopics();
 
     /**
-     * Reads which of these topics exist and are not being deleted, at some time after this call. Each has the id with
-     * which it was created, or the zero id if that is not certain.
+     * Reads which of these topics exist and are not being deleted, at some time after this call. Each has its id, or
+     * the zero id if it may have had another id at the time of a commit.
+     *
+     * @param lastCommitMs for each name, the time of the newest commit in question
      */
-    CompletableFuture<Map<String, Uuid>> remainingTopics(Set<String> names);
+    CompletableFuture<Map<String, Uuid>> remainingTopics(Map<String, Long> lastCommitMs);
 
     /** The authorizer that decides which topics a member's regular expression may match. */
     Optional<Authorizer> authorizer();

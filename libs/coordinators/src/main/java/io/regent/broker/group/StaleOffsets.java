@@ -8,6 +8,7 @@ import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard.DeletedTopic;
 import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
+import io.regent.kafka4.coordinator.group.generated.OffsetCommitValue;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -64,6 +66,8 @@ final class StaleOffsets {
 
     /** The incarnations that may have offsets, by name. */
     private final SetMultimap<String, Incarnation> known = HashMultimap.create();
+    /** The time of the newest commit for each of them. */
+    private final Map<Incarnation, Long> lastCommitMs = new HashMap<>();
     /** For each confirmed incarnation, what the metadata had in its place. */
     private final Map<Incarnation, Optional<Incarnation>> confirmed = new HashMap<>();
 
@@ -100,7 +104,8 @@ final class StaleOffsets {
     }
 
     private boolean add(Incarnation topic, CoordinatorRecord commit) {
-        OffsetTopicIds.offsetOf(commit).orElseThrow().setTopicId(topic.id());
+        OffsetCommitValue offset = OffsetTopicIds.offsetOf(commit).orElseThrow().setTopicId(topic.id());
+        lastCommitMs.merge(topic, offset.commitTimestamp(), Math::max);
         // Without an id, the commit may be for a new topic.
         deleted.remove(topic);
         return known.put(topic.name(), topic);
@@ -131,16 +136,23 @@ final class StaleOffsets {
     }
 
     /**
-     * Like {@link #check}, and returns the lookup for which a fetch of these topics must wait. It throws a retriable
-     * error while the group has a tombstone that is put off.
+     * Like {@link #check}, and returns the lookup for which a fetch of these topics must wait, if the group itself has
+     * a doubtful offset. It throws a retriable error while the group has a tombstone that is put off.
      */
     Optional<CompletableFuture<Void>> checkBeforeFetch(String group, Set<String> names) {
         check();
-        if (keysOf(deleted).stream().anyMatch(key -> key.group().equals(group) && names.contains(key.topic()))) {
+        if (hasOffset(group, names, deleted::contains)) {
             throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
         }
-        boolean waits = names.stream().flatMap(name -> known.get(name).stream()).anyMatch(this::isDoubtful);
-        return waits ? Optional.of(lookup.copy()) : Optional.empty();
+        return hasOffset(group, names, this::isDoubtful) ? Optional.of(lookup.copy()) : Optional.empty();
+    }
+
+    private boolean hasOffset(String group, Set<String> names, Predicate<Incarnation> wanted) {
+        Set<Incarnation> topics = names.stream()
+                .flatMap(name -> known.get(name).stream())
+                .filter(wanted)
+                .collect(Collectors.toSet());
+        return keysOf(topics).stream().anyMatch(key -> key.group().equals(group));
     }
 
     /** Removes the offsets of deleted incarnations, and looks up the doubtful ones unless a lookup is under way. */
@@ -176,7 +188,8 @@ final class StaleOffsets {
                 topics.stream().collect(Collectors.toMap(topic -> topic, this::inMetadata));
         var read = environment
                 .context()
-                .remainingTopics(topics.stream().map(Incarnation::name).collect(Collectors.toSet()));
+                .remainingTopics(
+                        topics.stream().collect(Collectors.toMap(Incarnation::name, lastCommitMs::get, Math::max)));
         lookup = new CompletableFuture<>();
         var unused = read.whenComplete((remaining, failure) -> events.execute(() -> {
             if (failure == null) {
@@ -220,6 +233,7 @@ final class StaleOffsets {
         for (Incarnation topic : topics) {
             if (!used.contains(topic.name())) {
                 known.remove(topic.name(), topic);
+                lastCommitMs.remove(topic);
                 confirmed.remove(topic);
                 deleted.remove(topic);
             }

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
@@ -37,8 +36,8 @@ final class FakeTopics implements GroupContext {
     private volatile Snapshot current = new Snapshot(Map.of(), Map.of(), Map.of());
 
     /** Unless a test replaces it, ZooKeeper has every topic. */
-    volatile Function<Set<String>, CompletableFuture<Map<String, Uuid>>> zooKeeper =
-            names -> CompletableFuture.completedFuture(Maps.toMap(names, name -> Uuid.ZERO_UUID));
+    volatile Function<Map<String, Long>, CompletableFuture<Map<String, Uuid>>> zooKeeper =
+            asked -> CompletableFuture.completedFuture(Maps.toMap(asked.keySet(), name -> Uuid.ZERO_UUID));
 
     /** Each partition is on brokers 1 and 2, and each broker is in a rack of its own. */
     void announce(String name, Uuid id, int partitions, int... live) {
@@ -58,8 +57,8 @@ final class FakeTopics implements GroupContext {
     }
 
     @Override
-    public CompletableFuture<Map<String, Uuid>> remainingTopics(Set<String> names) {
-        return zooKeeper.apply(names);
+    public CompletableFuture<Map<String, Uuid>> remainingTopics(Map<String, Long> lastCommitMs) {
+        return zooKeeper.apply(lastCommitMs);
     }
 
     @Override

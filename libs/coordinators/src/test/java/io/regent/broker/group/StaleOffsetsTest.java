@@ -208,6 +208,31 @@ class StaleOffsetsTest {
     }
 
     @Test
+    void aDoubtfulOffsetDoesNotHideTheLiveOffsetOfAnotherGroup() {
+        announce(NEW);
+        succeeds(groups.commit("another group", 0, 3));
+        groups.reload();
+
+        assertThat(reads).hasSize(1);
+        assertThat(groups.offsets("another group")).isEqualTo(Map.of(0, 3L));
+    }
+
+    @Test
+    void zooKeeperIsGivenTheTimeOfTheLastCommitToTheOldTopic() {
+        groups.time.sleep(10);
+        succeeds(groups.commit(GROUP, 1, 100));
+        long lastMs = groups.time.milliseconds();
+        groups.time.sleep(10);
+        announce(NEW);
+        succeeds(groups.commit(GROUP, 2, 2));
+        groups.topics.zooKeeper = asked ->
+                CompletableFuture.completedFuture(Map.of(TOPIC, asked.get(TOPIC) == lastMs ? NEW : Uuid.ZERO_UUID));
+        groups.reload();
+
+        assertOffsetsBeforeAndAfterALoad(Map.of(2, 2L));
+    }
+
+    @Test
     void aCommitThatFitsOnlyWithoutTopicIdsSucceeds() {
         succeeds(groups.commit(GROUP, IntStream.range(0, 100), 1));
         assertThat(now(groups.commit(GROUP, IntStream.range(0, 120), 1))).isEqualTo(Errors.INVALID_COMMIT_OFFSET_SIZE);

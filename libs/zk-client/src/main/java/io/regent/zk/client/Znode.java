@@ -10,14 +10,15 @@ import org.apache.zookeeper.data.Stat;
  * @param czxid the transaction that created it. For a broker's registration this is the broker epoch
  * @param owner the session that owns an ephemeral znode; 0 for a persistent one
  * @param changedAt the latest transaction that changed its data or its list of children
+ * @param createdMs when it was created, by ZooKeeper's clock; 0 if that is unknown
  */
 // The bytes are passed from ZooKeeper's reply to a decoder, and never compared.
 @SuppressWarnings("ArrayRecordComponent")
-public record Znode(String path, byte[] data, int version, long czxid, long owner, long changedAt) {
+public record Znode(String path, byte[] data, int version, long czxid, long owner, long changedAt, long createdMs) {
 
     /** A znode that has not changed since it was created. */
     public Znode(String path, byte[] data, int version, long czxid, long owner) {
-        this(path, data, version, czxid, owner, czxid);
+        this(path, data, version, czxid, owner, czxid, 0);
     }
 
     static Znode of(String path, byte[] data, Stat stat) {
@@ -27,6 +28,7 @@ public record Znode(String path, byte[] data, int version, long czxid, long owne
                 stat.getVersion(),
                 stat.getCzxid(),
                 stat.getEphemeralOwner(),
-                Math.max(stat.getMzxid(), stat.getPzxid()));
+                Math.max(stat.getMzxid(), stat.getPzxid()),
+                stat.getCtime());
     }
 }

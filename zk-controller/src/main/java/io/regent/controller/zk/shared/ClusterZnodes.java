@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
@@ -209,28 +208,33 @@ public final class ClusterZnodes {
     }
 
     /**
-     * Those of these topics that remain, in the sense of {@link #remainingPartitions}. Each has the id with which it
-     * was created, or {@link TopicId#NONE} if that is not certain.
+     * Those of these topics that remain, in the sense of {@link #remainingPartitions}. Each has its id, or
+     * {@link TopicId#NONE} if it may have had another id when it was used.
+     *
+     * @param lastUseMs for each name, when a topic of that name was last used
      */
-    public CompletableFuture<Map<String, TopicId>> remainingTopics(Set<String> topics, boolean deletionEnabled) {
-        List<String> names = topics.stream().filter(Topic::isValid).toList();
+    public CompletableFuture<Map<String, TopicId>> remainingTopics(
+            Map<String, Long> lastUseMs, boolean deletionEnabled) {
+        List<String> names = lastUseMs.keySet().stream().filter(Topic::isValid).toList();
         return RetriedCall.call(
                 session,
-                handle -> handle.sync(TopicZnode.PARENT)
-                        .thenCompose(synced -> Calls.pipeline(
+                handle -> Calls.pipeline(
                                 names,
                                 session.settings().maxInFlight(),
                                 name -> remaining(handle, name, deletionEnabled)
-                                        .thenApply(read -> read.map(found -> Map.entry(name, firstId(name, found))))))
+                                        .thenApply(read -> read.map(
+                                                found -> Map.entry(name, certainId(name, found, lastUseMs.get(name))))))
                         .thenApply(read -> read.stream()
                                 .flatMap(Optional::stream)
                                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
     }
 
     /** A topic can get another id without a deletion, after an old tool or controller has rewritten its znode. */
-    private static TopicId firstId(String topic, Znode znode) {
+    private static TopicId certainId(String topic, Znode znode, long lastUseMs) {
         try {
-            return znode.version() == 0 ? TopicZnode.decode(topic, znode.data()).id() : TopicId.NONE;
+            return znode.version() == 0 || znode.createdMs() > lastUseMs
+                    ? TopicZnode.decode(topic, znode.data()).id()
+                    : TopicId.NONE;
         } catch (BadZnodeException reportedByController) {
             return TopicId.NONE;
         }

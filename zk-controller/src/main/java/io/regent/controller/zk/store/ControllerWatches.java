@@ -4,6 +4,7 @@ import io.regent.controller.core.event.Event;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.ImageEditor;
@@ -136,7 +137,7 @@ final class ControllerWatches {
                 session,
                 List.of(),
                 handle -> adminReaders.registrations(handle, RegentNodeZnodes.CONTROLLERS),
-                controllers -> listener.accept(new StoreEvent.ControllerOnlyNodesObserved(controllers))));
+                this::controllerOnlyNodesRead));
         added(new WatchedZnode<>(
                 RegentNodeZnodes.PREFERRED,
                 AddWatchMode.PERSISTENT,
@@ -326,6 +327,15 @@ final class ControllerWatches {
         if (!brokers.isCurrent() || !brokers.last().deregistered().isEmpty()) {
             brokers.readAgain();
         }
+    }
+
+    IncompatibleBrokers incompatible() {
+        return incompatible;
+    }
+
+    private void controllerOnlyNodesRead(List<BrokerRegistration> controllers) {
+        incompatible.setControllerOnlyNodes(controllers);
+        listener.accept(new StoreEvent.ControllerOnlyNodesObserved(controllers));
     }
 
     private StoreEvent featuresRead(ZnodeCopy<FinalizedFeatures> found) {

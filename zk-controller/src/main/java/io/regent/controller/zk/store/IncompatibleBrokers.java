@@ -6,18 +6,21 @@ import io.regent.metadata.Feature;
 import io.regent.metadata.FinalizedFeatures;
 import io.regent.metadata.ZnodeCopy;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Hides the brokers that do not support an enabled feature, as Kafka's controller does, so that they lead nothing.
- * Kafka 2.7 and newer exit by themselves, but older versions of Kafka and Regent do not. Session's thread only.
+ * Kafka 2.7 and newer exit by themselves, but older versions of Kafka and Regent do not. Session's thread only, except
+ * for {@link #describe}.
  */
 final class IncompatibleBrokers {
     private static final Logger LOG = LoggerFactory.getLogger(IncompatibleBrokers.class);
 
-    private List<Feature> required = List.of();
-    private List<BrokerRegistration> hidden = List.of();
+    private volatile List<Feature> required = List.of();
+    private volatile List<BrokerRegistration> hidden = List.of();
+    private volatile List<BrokerRegistration> controllerOnlyNodes = List.of();
 
     /** Returns whether the required features have changed, so that the brokers must be read again. */
     boolean require(ZnodeCopy<FinalizedFeatures> features) {
@@ -43,6 +46,19 @@ final class IncompatibleBrokers {
                 observed.brokers().stream().filter(this::isCompatible).toList(),
                 observed.deregistered(),
                 observed.listedControllers());
+    }
+
+    void setControllerOnlyNodes(List<BrokerRegistration> registered) {
+        controllerOnlyNodes = registered;
+    }
+
+    /** No metadata lists these nodes, so a health check would not find them by itself. */
+    List<String> describe() {
+        return Stream.concat(hidden.stream(), controllerOnlyNodes.stream())
+                .filter(node -> !isCompatible(node))
+                .map(node -> "node " + node.id() + " does not support the enabled features " + required
+                        + ", and could become the controller; stop it")
+                .toList();
     }
 
     private boolean isCompatible(BrokerRegistration broker) {

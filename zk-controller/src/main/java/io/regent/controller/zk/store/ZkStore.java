@@ -463,6 +463,11 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         }
     }
 
+    /** One clause for each registered node that lacks an enabled feature. Any thread may call it. */
+    public List<String> incompatibleNodes() {
+        return watches.incompatible().describe();
+    }
+
     private void resumeWatchesWhenIdle() {
         Committer writer = committer;
         if (writer != null && writer.isIdle() && topicCache.watchesArePaused()) {

@@ -93,7 +93,7 @@ public final class SimZkHandle implements ZkHandle {
         return by.server()
                 .tree()
                 .get(path)
-                .map(node -> new Znode(path, node.data(), node.version(), node.czxid(), node.owner(), node.mzxid()));
+                .map(node -> new Znode(path, node.data(), node.version(), node.czxid(), node.owner(), node.mzxid(), 0));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.regent.cli.config.ConfigCommand;
 import io.regent.cli.feature.FeatureCommand;
 import io.regent.cli.group.GroupCommand;
 import io.regent.cli.health.HealthCommand;
+import io.regent.cli.incidents.IncidentsCommand;
 import io.regent.cli.maintenance.MaintenanceCommand;
 import io.regent.cli.migrate.MigrateCommand;
 import io.regent.cli.quota.QuotaCommand;
@@ -88,6 +89,7 @@ final class RegentCommand implements Callable<Integer> {
                 new FeatureCommand(),
                 new ReplicasCommand(),
                 new MaintenanceCommand(),
+                new IncidentsCommand(),
                 new BackupCommand(),
                 new MigrateCommand()));
         providers.forEach(provider -> all.addAll(provider.commands()));

@@ -31,6 +31,7 @@ class LayersTest {
                         "io.regent.cli.backup",
                         "io.regent.cli.replicas",
                         "io.regent.cli.maintenance",
+                        "io.regent.cli.incidents",
                         "io.regent.cli")
                 .check(classes);
     }

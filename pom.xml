@@ -30,9 +30,9 @@
     <module>broker</module>
     <module>testkit</module>
     <module>tools/admin</module>
-    <module>tools/migration</module>
     <module>tools/container</module>
     <module>tools/local-setup</module>
+    <module>tools/migration</module>
     <module>tools/view</module>
     <module>tools/cli</module>
     <module>tools/lab</module>

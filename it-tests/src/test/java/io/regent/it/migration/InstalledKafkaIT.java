@@ -164,7 +164,7 @@ class InstalledKafkaIT {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("long")
     void aBrokerWithTlsLoginsAndAclsHasNoFinding() throws Exception {
         Certificates certificates = new Certificates(home);
         ClusterSecurity security = ClusterSecurity.passwords(home, certificates);
@@ -251,7 +251,6 @@ class InstalledKafkaIT {
             throws IOException {
         StepReport report = new StepReport();
         new InstalledKafka(kafka).check(file, 1, new Snapshot(List.of(settings)), report);
-        System.out.println(report.subjects());
         return report.subjects();
     }
 }

@@ -166,7 +166,7 @@ class MigrateLostDiskIT {
         migration = new OneStop(cluster, directory, List.of(), List.of(controller)).to(kafka);
         migration.export().succeeded();
         for (int node : migration.nodes()) {
-            (node == controller ? migration.applyWithTrial(node) : migration.apply(node)).succeeded();
+            (node == DEDICATED ? migration.applyWithTrial(node) : migration.apply(node)).succeeded();
         }
         if (controller == DEDICATED) {
             migration.start(controller);

@@ -19,6 +19,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.metadata.FeatureLevelRecord;
 
 /**
  * The file that goes from ZooKeeper to all hosts: a ZIP archive of a header in JSON and a KRaft snapshot. Immutable.
@@ -107,14 +108,31 @@ public final class Export {
         return bytes.toByteArray();
     }
 
-    /** Nodes fit together if they were prepared from exports with the same id. */
+    /**
+     * Nodes fit together if they were prepared from exports with the same id. The snapshot also depends on a broker's
+     * file, which the fingerprint does not cover. An old export keeps the id that is in its journals.
+     */
     public String id() {
         Quorum quorum = header.quorum();
         return Hashing.sha256()
-                .hashUnencodedChars(
+                .newHasher()
+                .putUnencodedChars(
                         String.join(" ", header.fingerprint(), quorum.toString(), quorum.listener(), quorum.password()))
+                .putBytes(isOld() ? new byte[0] : checkpoint)
+                .hash()
                 .toString()
                 .substring(0, ID_LENGTH);
+    }
+
+    /** Whether it is from Regent 0.9.0, which exported ISRs instead of eligible leader replicas. */
+    public boolean isOld() {
+        return snapshot.all(FeatureLevelRecord.class)
+                .noneMatch(feature -> feature.name().equals(MetadataRecords.ELIGIBLE_LEADERS));
+    }
+
+    /** The fingerprint of an old export is a hash of other records, so only its transaction id can be compared. */
+    public boolean isCurrent(StoredCluster cluster) {
+        return isOld() ? cluster.zxid() == header.zxid() : cluster.fingerprint().equals(header.fingerprint());
     }
 
     public Header header() {

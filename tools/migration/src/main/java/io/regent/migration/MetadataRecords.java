@@ -62,7 +62,7 @@ public final class MetadataRecords {
      */
     static final short METADATA_VERSION = 30;
 
-    private static final String ELIGIBLE_LEADERS = "eligible.leader.replicas.version";
+    static final String ELIGIBLE_LEADERS = "eligible.leader.replicas.version";
 
     private static final Set<String> QUOTAS = Set.of(
             "producer_byte_rate",

@@ -1,8 +1,16 @@
 package io.regent.migration;
 
+import com.google.common.collect.Maps;
+import com.google.common.primitives.Ints;
 import io.regent.admin.disk.BrokerProperties;
+import io.regent.metadata.znode.ConfigZnode;
+import io.regent.metadata.znode.ConfigZnode.EntityType;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -17,34 +25,64 @@ public final class MinIsr {
 
     private MinIsr() {}
 
-    /**
-     * Removes the values of single brokers. Unless there is a dynamic default, the value of the properties becomes it.
-     */
+    /** The highest value in force becomes the default, so that no write needs fewer replicas than before. */
     static void unify(List<ApiMessage> records, BrokerProperties old, StepReport report) {
-        for (ConfigRecord setting : settings(new Snapshot(records))) {
-            if (!setting.resourceName().isEmpty()) {
-                records.remove(setting);
-                report.add(Problem.NOT_MIGRATED, KEY + " of broker " + setting.resourceName());
-            }
+        Snapshot snapshot = new Snapshot(records);
+        Map<Integer, Integer> inForce = Maps.toMap(
+                snapshot.brokers(),
+                broker -> valueOf(DynamicSettings.of(snapshot, broker).inForce(), old));
+        int common = inForce.isEmpty()
+                ? valueOf(DynamicSettings.of(snapshot, 0).defaults(), old)
+                : Collections.max(inForce.values());
+        inForce.forEach((broker, own) -> compare(broker, own, common, report));
+        records.removeAll(settings(snapshot));
+        records.add(new ConfigRecord().setResourceType(BROKER).setName(KEY).setValue(Integer.toString(common)));
+        report.change(KEY, StepReport.Kind.SET, "to " + common + ", as the only dynamic value for brokers");
+    }
+
+    /**
+     * Warns if a node has run with another value, or {@code --set} gives one. The export has read only one file.
+     *
+     * @param cluster empty if ZooKeeper was not read
+     */
+    public static void check(
+            BrokerProperties old,
+            Map<String, String> chosen,
+            KRaftNode node,
+            Optional<StoredCluster> cluster,
+            Snapshot snapshot,
+            StepReport report) {
+        Map<String, String> overriding = new HashMap<>();
+        for (String owner : List.of(ConfigZnode.DEFAULT_ENTITY, Integer.toString(node.id()))) {
+            cluster.map(stored -> stored.configs().get(EntityType.BROKERS).get(owner))
+                    .ifPresent(overriding::putAll);
         }
-        if (settings(new Snapshot(records)).isEmpty()) {
-            String value = old.value(KEY).toString();
-            records.add(new ConfigRecord().setResourceType(BROKER).setName(KEY).setValue(value));
-            report.change(KEY, StepReport.Kind.SET, "to " + value + ", as a dynamic default of all brokers");
+        overriding.putAll(chosen);
+        Map<String, String> exported = DynamicSettings.of(snapshot, node.id()).inForce();
+        boolean isKnown =
+                cluster.isPresent() || chosen.containsKey(KEY) || old.resolved().containsKey(KEY);
+        if (node.isBroker() && isKnown && exported.containsKey(KEY)) {
+            compare(node.id(), valueOf(overriding, old), valueOf(exported, old), report);
         }
     }
 
-    /** Warns if a node's properties or {@code --set} have another value, which will have no effect. */
-    public static void check(BrokerProperties old, Map<String, String> chosen, Snapshot snapshot, StepReport report) {
-        String own =
-                chosen.getOrDefault(KEY, old.resolved().getOrDefault(KEY, "")).strip();
-        for (ConfigRecord common : settings(snapshot)) {
-            if (!own.isEmpty() && !own.equals(common.value().strip())) {
-                report.add(
-                        Problem.NOT_MIGRATED,
-                        KEY + "=" + own + " of this node (all brokers get " + common.value() + ")");
-            }
+    /** Whether this is the default that Kafka itself adds when eligible leader replicas are enabled. */
+    static boolean isDefault(ConfigRecord setting) {
+        return setting.name().equals(KEY) && setting.resourceName().isEmpty();
+    }
+
+    private static void compare(int broker, int own, int common, StepReport report) {
+        if (own != common) {
+            report.add(
+                    Problem.NOT_MIGRATED,
+                    KEY + "=" + own + " of broker " + broker + " (all brokers get " + common + ")");
         }
+    }
+
+    /** A value that is no number is reported elsewhere. */
+    private static int valueOf(Map<String, String> overriding, BrokerProperties old) {
+        return Objects.requireNonNullElseGet(
+                Ints.tryParse(overriding.getOrDefault(KEY, "").strip()), () -> (Integer) old.value(KEY));
     }
 
     private static List<ConfigRecord> settings(Snapshot snapshot) {

@@ -97,7 +97,11 @@ public final class NodeDirectories {
     /** Checks that no broker of Kafka 4 has opened a log, as far as this node knows. */
     public void checkUndoable() throws IOException {
         Optional<MetadataLog> log = ownLog();
-        if (log.isEmpty() || !log.get().isUsed()) {
+        if (log.isEmpty()) {
+            return;
+        }
+        if (!log.get().isUsed()) {
+            checkMarkers();
             return;
         }
         for (ShutdownFiles files : shutdownFiles()) {
@@ -107,6 +111,21 @@ public final class NodeDirectories {
         }
         if (!report.hasErrors() && log.get().mayHaveServed()) {
             report.add(Problem.KAFKA_STARTED, metadataLog + " (a broker has opened its logs)");
+        }
+    }
+
+    /**
+     * The markers show a start even if the metadata log was deleted or is not mounted. In a directory that an
+     * interrupted step has left at version 0, only a broker in ZooKeeper mode can have changed them.
+     */
+    private void checkMarkers() throws IOException {
+        for (ShutdownFiles files : shutdownFiles()) {
+            boolean isConverted = DirectoryIdentity.read(files.directory().toFile())
+                    .filter(identity -> identity.version() == MetaPropertiesVersion.V1)
+                    .isPresent();
+            if (isConverted && files.hasLostMarker()) {
+                report.add(Problem.KAFKA_STARTED, files.directory() + " (the broker has opened its logs)");
+            }
         }
     }
 
@@ -130,6 +149,7 @@ public final class NodeDirectories {
         if (log.isPresent() && log.get().isUsed()) {
             report.add(Problem.KAFKA_STARTED, metadataLog);
         }
+        checkMarkers();
         for (Path directory : node.logDirs()) {
             DirectoryIdentity.read(directory.toFile())
                     .flatMap(MetaProperties::clusterId)

@@ -160,6 +160,10 @@ public enum Problem {
             Level.WARNING,
             "These partitions have replicas that are offline or not in sync",
             "Wait until all replicas are in sync before you go on."),
+    OLD_EXPORT(
+            Level.WARNING,
+            "With this export of an earlier release, the last in-sync replica to start leads, even with an empty disk",
+            "Run \"regent migrate undo\" wherever it was applied, and export again."),
     UNCLEAN_ELECTION(
             Level.WARNING,
             "With unclean leader election, the first broker that starts leads even if it lacks records. It is enabled"

@@ -42,6 +42,12 @@ record ShutdownFiles(Path directory, Journal journal) {
                 && journal.marker().equals(read(directory).get(MARKER));
     }
 
+    /** Whether the marker is neither the one that {@code apply} has found nor the one that it writes. */
+    boolean hasLostMarker() throws IOException {
+        String former = journal.formerFiles().get(MARKER);
+        return former != null && !former.equals(read(directory).get(MARKER)) && !hasMarkerOfApply();
+    }
+
     void restoreCheckpoints() throws IOException {
         if (hasMarkerOfApply()) {
             for (String name : CHECKPOINTS) {

@@ -176,7 +176,11 @@ public final class Verification {
                 expected.put(describe(setting), setting.value());
             }
         });
-        compareLines(expected.keySet().stream(), actual.stream().map(Verification::describe));
+        compareLines(
+                expected.keySet().stream(),
+                actual.stream()
+                        .filter(setting -> !MinIsr.isDefault(setting) || expected.containsKey(describe(setting)))
+                        .map(Verification::describe));
         for (ConfigRecord setting : actual) {
             String before = expected.get(describe(setting));
             if (before != null && setting.value() != null && !canonical(before).equals(canonical(setting.value()))) {

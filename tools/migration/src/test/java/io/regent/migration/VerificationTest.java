@@ -38,6 +38,18 @@ class VerificationTest {
     }
 
     @Test
+    void theMinIsrThatKafkaAddsToAnOldExportIsNoDifference() {
+        ConfigRecord added = new ConfigRecord()
+                .setResourceType(ConfigResource.Type.BROKER.id())
+                .setName("min.insync.replicas")
+                .setValue("1");
+
+        new Verification(new Snapshot(List.of()), report).compareSettings(List.of(added), new MetadataResponseData());
+
+        assertThat(report.subjects()).isEmpty();
+    }
+
+    @Test
     void settingsDifferByTheirMeaningAndNotByTheirSpelling() {
         new Verification(
                         new Snapshot(List.of(

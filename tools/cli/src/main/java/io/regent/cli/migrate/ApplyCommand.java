@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
@@ -101,8 +102,10 @@ final class ApplyCommand extends StepCommand {
             directories.checkReady(export, target, properties);
             Map<TopicPartition, Path> logs = LogChecks.run(node, export.snapshot(), output, report);
             new RetentionCheck(old, chosen, node, export.snapshot()).run(logs, report);
-            MinIsr.check(old, chosen, export.snapshot(), report);
-            checkCurrent(old, export.header(), output, report);
+            Optional<StoredCluster> cluster =
+                    skipsZooKeeper ? Optional.empty() : Optional.of(StoredClusterReader.read(old, output, report));
+            MinIsr.check(old, chosen, node, cluster, export.snapshot(), report);
+            checkCurrent(export, cluster, report);
             if (report.hasErrors()) {
                 return report.refuse(output);
             }
@@ -166,17 +169,23 @@ final class ApplyCommand extends StepCommand {
         }
     }
 
-    private void checkCurrent(BrokerProperties old, Export.Header export, Output output, StepReport report) {
-        if (skipsZooKeeper) {
+    private void checkCurrent(Export export, Optional<StoredCluster> stored, StepReport report) {
+        if (export.isOld()) {
+            report.add(Problem.OLD_EXPORT, exportFile);
+        }
+        if (stored.isEmpty()) {
             report.add(Problem.NOT_CHECKED, "whether the export is current, because of --skip-zookeeper");
             return;
         }
-        StoredCluster cluster = StoredClusterReader.read(old, output, report);
+        StoredCluster cluster = stored.get();
         cluster.checkStopped(report);
         cluster.check(report);
-        if (!cluster.id().equals(export.clusterId())) {
-            report.add(Problem.OTHER_CLUSTER, "ZooKeeper has " + cluster.id() + " and not " + export.clusterId());
-        } else if (!cluster.fingerprint().equals(export.fingerprint())) {
+        if (!cluster.id().equals(export.header().clusterId())) {
+            report.add(
+                    Problem.OTHER_CLUSTER,
+                    "ZooKeeper has " + cluster.id() + " and not "
+                            + export.header().clusterId());
+        } else if (!export.isCurrent(cluster)) {
             report.add(Problem.EXPORT_OUTDATED, exportFile);
         }
     }

@@ -8,6 +8,7 @@ import io.regent.migration.DynamicSettings;
 import io.regent.migration.KRaftNode;
 import io.regent.migration.LogChecks;
 import io.regent.migration.MetadataRecords;
+import io.regent.migration.MinIsr;
 import io.regent.migration.NewProperties;
 import io.regent.migration.NodeDirectories;
 import io.regent.migration.Problem;
@@ -63,6 +64,7 @@ final class CheckCommand extends StepCommand {
         var unused = new NewProperties(old, dynamic, chosen, report);
         kafka.check(NewProperties.preview(old, dynamic, chosen, broker), broker, records.snapshot(), output, report);
         ChangedMeanings.check(old, broker, records.snapshot(), report);
+        MinIsr.check(old, chosen, broker, Optional.of(cluster), records.snapshot(), report);
         if (broker.logDirs().stream().anyMatch(Files::exists)) {
             NodeDirectories directories = new NodeDirectories(broker, report);
             directories.checkOwn();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.disk.BrokerProperties;
 import io.regent.admin.disk.DirectoryLocks;
@@ -31,6 +32,7 @@ import io.regent.migration.Export;
 import io.regent.migration.KRaftNode;
 import io.regent.migration.NodeDirectories;
 import io.regent.migration.NodeDirectories.Step;
+import io.regent.migration.Quorum;
 import io.regent.migration.StepReport;
 import io.regent.migration.Verification;
 import io.regent.testing.TestPorts;
@@ -63,6 +65,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.SnapshotFooterRecord;
 import org.apache.kafka.common.metadata.ClientQuotaRecord;
 import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
@@ -678,20 +681,81 @@ class MigrateTest {
     }
 
     @Test
-    void allBrokersGetOneMinIsrAndOtherValuesAreNamed() throws Exception {
+    void allBrokersGetTheHighestMinIsrInForceAndOtherValuesAreNamed() throws Exception {
         cluster.config("brokers/1", Map.of("min.insync.replicas", "3"));
-        assertThat(cluster.run(EXPORT + " --override min.insync.replicas=2")
-                        .exitsWith(0)
-                        .out())
-                .contains("min.insync.replicas of broker 1");
-        assertThat(settings(Export.read(cluster.path("export")))).containsExactly("4  min.insync.replicas=2");
-        assertThat(cluster.run(APPLY + " --override min.insync.replicas=1")
-                        .exitsWith(0)
-                        .out())
-                .contains("min.insync.replicas=1 of this node");
+        assertThat(subjects(EXPORT + " --override min.insync.replicas=2", "not-migrated"))
+                .contains("min.insync.replicas=2 of broker 2 (all brokers get 3)")
+                .doesNotContain("broker 1");
+        assertThat(settings(Export.read(cluster.path("export")))).containsExactly("4  min.insync.replicas=3");
+        assertThat(subjects(APPLY + " --override min.insync.replicas=1", "not-migrated"))
+                .isEmpty();
+        assertThat(subjects("check ~/old --set min.insync.replicas=5", "not-migrated"))
+                .contains("=5 of broker 1");
 
         cluster.config("brokers/<default>", Map.of("min.insync.replicas", "4"));
         assertThat(settings(export())).containsExactly("4  min.insync.replicas=4");
+    }
+
+    @Test
+    void applyNamesAMinIsrThatOnlyTheFileOfTheExportHas() throws Exception {
+        cluster.run(EXPORT + " --override min.insync.replicas=2").exitsWith(0);
+
+        assertThat(subjects(APPLY, "not-migrated")).contains("min.insync.replicas=1 of broker 1");
+    }
+
+    @Test
+    void exportsFromFilesWithDifferentValuesDoNotFitTogether() throws Exception {
+        export();
+        cluster.run(APPLY).exitsWith(0);
+        for (String key : List.of("min.insync.replicas", "quota.producer.default")) {
+            cluster.run(EXPORT + " --override " + key + "=2").exitsWith(0);
+            cluster.refuses(APPLY, "other-export");
+        }
+    }
+
+    @Test
+    void anExportOfAnEarlierReleaseKeepsItsIdAndIsAppliedWithAWarningWhileItIsCurrent() throws Exception {
+        Export.Header now = export().header();
+        Export.Header header = new Export.Header(
+                1,
+                now.clusterId(),
+                now.zxid(),
+                "old",
+                new Quorum(Quorum.parseVoters("9@127.0.0.1:9094"), "CONTROLLER", "pw"),
+                now.listenerSettings());
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(cluster.path("export")))) {
+            zip.putNextEntry(new ZipEntry("export.json"));
+            zip.write(new ObjectMapper().writeValueAsBytes(header));
+            zip.putNextEntry(new ZipEntry("metadata.checkpoint"));
+            zip.write(Utils.toArray(MemoryRecords.withSnapshotFooterRecord(
+                            0, 0, 1, ByteBuffer.allocate(256), new SnapshotFooterRecord())
+                    .buffer()));
+        }
+        String apply = APPLY + " --metadata-dir ~/c --controller 9";
+
+        for (String step : List.of(apply, apply + " --skip-zookeeper")) {
+            assertThat(cluster.run(step).exitsWith(0).out()).contains("old-export", "628a58502929f645");
+        }
+        cluster.znode("/brokers/ids/2", "");
+        cluster.deleteZnode("/brokers/ids/2");
+        cluster.refuses(apply, "export-outdated");
+    }
+
+    @Test
+    void deletingTheMetadataLogDoesNotHideThatKafkaHasOpenedTheLogs() throws Exception {
+        export();
+        String identity = Files.readString(cluster.path("b/meta.properties"));
+        cluster.run(APPLY).exitsWith(0);
+        cluster.file("b/.kafka_cleanshutdown", "{\"version\":0,\"brokerEpoch\":99999}");
+        Utils.delete(cluster.path("a/__cluster_metadata-0").toFile());
+
+        cluster.refuses("undo ~/old", "kafka-started");
+        cluster.refuses(APPLY, "kafka-started");
+
+        // As after an apply that was interrupted early, and a run of Kafka 3.9.
+        cluster.file("b/meta.properties", identity);
+        cluster.run("undo ~/old").exitsWith(0);
+        assertThat(cluster.path("b/.kafka_cleanshutdown")).content().contains("99999");
     }
 
     @Test

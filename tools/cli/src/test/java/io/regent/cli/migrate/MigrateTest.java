@@ -821,9 +821,18 @@ class MigrateTest {
         cluster.refuses(APPLY + " --metadata-dir ~/c", "kafka-started");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"a", "c"})
-    void applyAndUndoCanBothFollowAnInterruptionOfEither(String metadataDir) throws Exception {
+    @Test
+    void applyAndUndoCanBothFollowAnInterruptionOfEither() throws Exception {
+        interruptAtEachStep("a");
+    }
+
+    @Test
+    @Tag("long")
+    void applyAndUndoCanAlsoBeInterruptedWithASeparateMetadataDirectory() throws Exception {
+        interruptAtEachStep("c");
+    }
+
+    private void interruptAtEachStep(String metadataDir) throws Exception {
         Export export = export();
         KRaftNode node = new KRaftNode(
                 1, List.of(cluster.path("a"), cluster.path("b")), Files.createDirectories(cluster.path(metadataDir)));

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Queues what is to be sent to one registration of a broker, and decides the order of the requests, by the rules in
- * {@code docs/design/decisions/order-of-requests.md}. Keeps only the newest state of each partition, so its size is
- * bounded by the number of partitions.
+ * {@code docs/design/decisions/brokers.md#the-order-of-requests}. Keeps only the newest state of each partition, so its
+ * size is bounded by the number of partitions.
  *
  * <p>LeaderAndIsr, UpdateMetadata and StopReplica alternate, so that a long series of one kind does not block the
  * others. But a LeaderAndIsr waits for the metadata that the broker needs to apply it. A LeaderAndIsr is split only if

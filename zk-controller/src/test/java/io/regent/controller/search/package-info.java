@@ -1,7 +1,7 @@
 /**
  * An exhaustive search of a small world. {@link io.regent.controller.search.Search} tries every order of
  * {@link io.regent.controller.search.Step}s on a {@link io.regent.controller.search.Cluster} under Regent's real
- * controller, and checks each {@link io.regent.controller.search.Property}. {@code docs/design/decisions/search.md}
- * describes the model and its limits.
+ * controller, and checks each {@link io.regent.controller.search.Property}.
+ * {@code docs/design/decisions/leaders.md#the-search} describes the model and its limits.
  */
 package io.regent.controller.search;

@@ -13,6 +13,7 @@ import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.network.LogLines;
 import io.regent.broker.security.TestCertificates;
 import io.regent.metadata.znode.ConfigZnode;
+import io.regent.metadata.znode.SilenceDayZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.zk.client.ZkSecurity;
 import java.nio.charset.StandardCharsets;
@@ -107,6 +108,10 @@ class ZnodeAclTest {
                     .all()
                     .get();
         }
+        String silences = CHROOT + SilenceDayZnode.PARENT;
+        await().atMost(LIMIT)
+                .ignoreExceptions()
+                .until(() -> !owner.getChildren().forPath(silences).isEmpty());
         first.kill();
         await().atMost(LIMIT).until(() -> !second.liveBrokerIds().contains(1));
 

@@ -45,6 +45,7 @@ class LayersTest {
                         "io.regent.controller.election",
                         "io.regent.controller.loop",
                         "io.regent.controller.link.transport",
+                        "io.regent.controller.detect.history",
                         "io.regent.controller.detect",
                         "io.regent.controller.link",
                         "io.regent.controller.zk.cache",

@@ -84,6 +84,7 @@ import io.regent.broker.standby.StandbyMetrics;
 import io.regent.broker.txn.ProducerIds;
 import io.regent.common.EssentialThreads;
 import io.regent.common.MonotonicTime;
+import io.regent.controller.zk.registry.SilenceRecorder;
 import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -422,6 +423,11 @@ public final class BrokerAssembly {
         // Stop when KRaft takes over, or this node would serve old metadata and write configurations
         // that KRaft does not see.
         var unused = controller.replacedByKRaft().thenAccept(fail);
+        controller.silenceMeter().ifPresent(meter -> {
+            SilenceRecorder recorder = new SilenceRecorder(self.cluster().session(), self.id(), meter);
+            parts.push("record of silences", recorder);
+            recorder.start();
+        });
         return controller;
     }
 

@@ -9,6 +9,7 @@ import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.local.cluster.NodeName;
+import io.regent.metadata.znode.SilenceDayZnode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,9 @@ class LeaveForKRaftIT {
                 migration.enterMigrationMode(broker);
             });
             migration.awaitLogged(MIGRATED);
-            assertThat(znodesUnder("/regent")).as("what Regent leaves").isEmpty();
+            assertThat(znodesUnder("/regent"))
+                    .as("what Regent leaves besides its history")
+                    .isEmpty();
             assertThat(cluster.controller().brokerId()).isEqualTo(KRaftMigration.CONTROLLER);
             load.awaitMore(100);
 
@@ -186,7 +189,9 @@ class LeaveForKRaftIT {
         List<String> found = new ArrayList<>();
         try (ZooKeeperView zooKeeper = cluster.zooKeeper()) {
             for (String child : zooKeeper.client().getChildren(parent, false)) {
-                found.addAll(zooKeeper.client().getChildren(parent + "/" + child, false));
+                if (!SilenceDayZnode.PARENT.equals(parent + "/" + child)) {
+                    found.addAll(zooKeeper.client().getChildren(parent + "/" + child, false));
+                }
             }
         }
         return found;

@@ -25,6 +25,7 @@ class LayersTest {
                         "io.regent.admin.health",
                         "io.regent.admin.operations",
                         "io.regent.admin.users",
+                        "io.regent.admin.silences",
                         "io.regent.admin.acls",
                         "io.regent.admin.quotas",
                         "io.regent.admin.maintenance",

@@ -73,6 +73,7 @@ class DryRunTest {
             "replicas status",
             "maintenance check",
             "maintenance status",
+            "incidents silences",
             "backup create",
             "backup logs",
             "migrate check",

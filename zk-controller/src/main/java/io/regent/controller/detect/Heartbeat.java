@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
+import io.regent.controller.detect.history.SilenceMeter;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.Handshake;
 import io.regent.controller.loop.port.PeerWatch.ConnectionState;
@@ -70,6 +71,7 @@ final class Heartbeat {
     private long sentInRollCall;
 
     private long answeredRollCall;
+    private long responses;
 
     Heartbeat(
             EventLoop loop,
@@ -229,6 +231,11 @@ final class Heartbeat {
         return silent || (timeouts.silenceMs() > 0 && state.isMissing(nowMs, timeouts.silenceMs()));
     }
 
+    SilenceMeter.Sample sample(long brokerEpoch, long nowMs) {
+        return new SilenceMeter.Sample(
+                brokerEpoch, responses, nowMs - state.waitingMs().orElse(nowMs));
+    }
+
     boolean accepts() {
         return accepts;
     }
@@ -286,6 +293,7 @@ final class Heartbeat {
             return;
         }
         boolean watchedIsBroken = by == second;
+        responses++;
         state = state.responded(SocketPeerWatch.nowMs());
         closeSecond();
         if (watchedIsBroken && watched != null) {

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.regent.common.net.Route;
+import io.regent.controller.detect.history.SilenceMeter;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.Handshake;
 import io.regent.controller.loop.port.PeerWatch;
@@ -185,6 +186,11 @@ final class PeerConnections {
     /** What to report about the peer; empty unless it is silent. */
     Optional<PeerWatch.Silent> silence() {
         return heartbeat.filter(each -> reportedSilent).map(each -> new PeerWatch.Silent(peer.id(), each.accepts()));
+    }
+
+    /** Empty for a process that has ended, since no timeout decides about that. */
+    Optional<SilenceMeter.Sample> sample(long nowMs) {
+        return heartbeat.filter(each -> !reportedDead).map(each -> each.sample(peer.epoch(), nowMs));
     }
 
     PeerWatch.ConnectionState state(long nowMs) {

@@ -6,6 +6,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.regent.common.EssentialThreads;
+import io.regent.controller.detect.history.SilenceMeter;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.loop.port.PeerWatch;
 import io.regent.metadata.BrokerRegistration;
@@ -40,6 +41,7 @@ public final class SocketPeerWatch implements PeerWatch {
     private final int nodeId;
     private final HeartbeatTimeouts timeouts;
     private final Connector connector;
+    private final SilenceMeter meter;
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(
             1,
             EssentialThreads.current().watching(new DefaultThreadFactory("peer-watch", true)),
@@ -57,6 +59,11 @@ public final class SocketPeerWatch implements PeerWatch {
 
     private volatile boolean stalled;
 
+    /** Whether findings are neither logged nor reported. */
+    private volatile boolean onlyMeasures;
+
+    private long measuredMs;
+
     private Silence reportedSilence = Silence.NONE;
 
     private Consumer<Report> listener = report -> {};
@@ -66,6 +73,35 @@ public final class SocketPeerWatch implements PeerWatch {
         this.nodeId = nodeId;
         this.connector = connector;
         this.timeouts = timeouts;
+        this.meter = new SilenceMeter(nodeId, HeartbeatState.restMs(timeouts.shortestMs()));
+    }
+
+    public SilenceMeter meter() {
+        return meter;
+    }
+
+    /** Returns a watch to use in place of this one. It acts like {@link PeerWatch#NONE}, but feeds the meter. */
+    public PeerWatch measuringOnly() {
+        onlyMeasures = true;
+        return new PeerWatch() {
+            @Override
+            public void start(Consumer<Report> ignored) {
+                SocketPeerWatch.this.start(report -> {});
+            }
+
+            @Override
+            public void watch(Collection<BrokerRegistration> peers) {
+                SocketPeerWatch.this.watch(peers);
+            }
+
+            @Override
+            public void callRoll(long number) {}
+
+            @Override
+            public void close() {
+                SocketPeerWatch.this.close();
+            }
+        };
     }
 
     @Override
@@ -81,6 +117,7 @@ public final class SocketPeerWatch implements PeerWatch {
     private void startHeartbeats() {
         long intervalMs = Math.max(1, timeouts.shortestMs() / TICKS_PER_TIMEOUT);
         PauseDetector pauses = new PauseDetector(intervalMs, nowMs());
+        measuredMs = nowMs();
         var periodic = loop.scheduleWithFixedDelay(
                 () -> {
                     long nowMs = nowMs();
@@ -93,11 +130,19 @@ public final class SocketPeerWatch implements PeerWatch {
                         publishState(peer.peer().id());
                     });
                     reportSilence(nowMs);
+                    measure(nowMs, resumed);
                 },
                 intervalMs,
                 intervalMs,
                 TimeUnit.MILLISECONDS);
         EssentialThreads.current().watchPeriodic("heartbeats", periodic);
+    }
+
+    private void measure(long nowMs, boolean resumed) {
+        Map<Integer, SilenceMeter.Sample> samples = new HashMap<>();
+        connections.forEach((id, peer) -> peer.sample(nowMs).ifPresent(sample -> samples.put(id, sample)));
+        meter.tick(System.currentTimeMillis(), resumed ? 0 : nowMs - measuredMs, samples);
+        measuredMs = nowMs;
     }
 
     @Override
@@ -111,6 +156,7 @@ public final class SocketPeerWatch implements PeerWatch {
     public void callRoll(long number) {
         executeUnlessClosed(() -> {
             rollCall = number;
+            meter.disturb();
             connections.values().forEach(peer -> peer.callRoll(number));
         });
     }
@@ -130,6 +176,7 @@ public final class SocketPeerWatch implements PeerWatch {
         connections.keySet().removeAll(outdated.keySet());
         contacts.keySet().retainAll(wanted.keySet());
         unreported.retainAll(wanted.keySet());
+        meter.watching(wanted.keySet());
         for (BrokerRegistration peer : wanted.values()) {
             if (!connections.containsKey(peer.id())) {
                 connect(peer, Optional.ofNullable(outdated.get(peer.id())));
@@ -189,6 +236,10 @@ public final class SocketPeerWatch implements PeerWatch {
 
         @Override
         public void silent(int brokerId) {
+            if (onlyMeasures) {
+                return;
+            }
+            meter.disturb();
             String address = connections.get(brokerId).address();
             if (limit.allows(brokerId, nowMs())) {
                 LOG.info(
@@ -208,6 +259,10 @@ public final class SocketPeerWatch implements PeerWatch {
 
         @Override
         public void respondsAgain(int brokerId) {
+            if (onlyMeasures) {
+                return;
+            }
+            meter.disturb();
             LOG.info("Broker {} is responding again", brokerId);
             reportSilence(nowMs());
         }
@@ -232,6 +287,10 @@ public final class SocketPeerWatch implements PeerWatch {
     }
 
     private void reportDead(Dead report) {
+        if (onlyMeasures) {
+            return;
+        }
+        meter.disturb();
         if (limit.allows(report.brokerId(), nowMs())) {
             LOG.info("Broker {} is suspected: {}", report.brokerId(), report.evidence());
             listener.accept(report);

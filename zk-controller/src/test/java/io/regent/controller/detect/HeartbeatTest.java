@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.link.transport.Connector;
+import io.regent.controller.loop.port.PeerWatch;
 import io.regent.controller.loop.port.PeerWatch.Answered;
 import io.regent.controller.loop.port.PeerWatch.ConnectionState;
 import io.regent.controller.loop.port.PeerWatch.Dead;
@@ -16,6 +17,7 @@ import io.regent.controller.loop.port.PeerWatch.Silence;
 import io.regent.controller.loop.port.PeerWatch.Silent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.SilenceDay;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -34,6 +36,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -300,6 +303,34 @@ class HeartbeatTest {
 
         watch.executeOnNetworkThread(() -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(TIMEOUT_MS)));
         assertThat(reports.poll(2 * TIMEOUT_MS, TimeUnit.MILLISECONDS)).isNull();
+    }
+
+    @Test
+    void aWatchThatOnlyMeasuresReportsNothingAndLeavesOutItsOwnPause() throws Exception {
+        watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(2_000, 0));
+        PeerWatch measuring = watch.measuringOnly();
+        measuring.start(reports::add);
+        measuring.watch(List.of(peer("PLAINTEXT")));
+        Socket watched = acceptHeartbeat();
+        respond(watched);
+        readHeartbeat(watched);
+        long resumedMs = CompletableFuture.supplyAsync(
+                        () -> {
+                            var unused = watch.meter().take();
+                            Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
+                            return SocketPeerWatch.nowMs();
+                        },
+                        watch::executeOnNetworkThread)
+                .get(PATIENCE_MS, TimeUnit.MILLISECONDS);
+
+        SilenceDay.Peer measured = Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> watch.meter().take().peers().getOrDefault(2, new SilenceDay.Peer(0, 0)),
+                        peer -> peer.longestMs() > 2_300);
+
+        assertThat(measured.longestMs()).isLessThanOrEqualTo(SocketPeerWatch.nowMs() - resumedMs);
+        assertThat(reports).isEmpty();
     }
 
     @Test

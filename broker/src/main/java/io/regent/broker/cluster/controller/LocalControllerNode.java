@@ -17,6 +17,7 @@ import io.regent.controller.core.event.Event;
 import io.regent.controller.core.healing.HealingSettings;
 import io.regent.controller.detect.HeartbeatTimeouts;
 import io.regent.controller.detect.SocketPeerWatch;
+import io.regent.controller.detect.history.SilenceMeter;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.JitWarmUp;
 import io.regent.controller.link.SimulatedTakeover;
@@ -132,7 +133,11 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 : new Connector(interBroker.value(), HostResolver.SYSTEM, security);
         Optional<SocketPeerWatch> peers = peerWatch(config, self, toPeers);
         ControllerNode node = new ControllerNode(
-                settings, store, channels, peers.<PeerWatch>map(each -> each).orElse(PeerWatch.NONE));
+                settings,
+                store,
+                channels,
+                peers.<PeerWatch>map(each -> onlyMeasures(config) ? each.measuringOnly() : each)
+                        .orElse(PeerWatch.NONE));
         Consumer<Runnable> networkThreads = task -> {
             channels.executeOnNetworkThreads(task);
             peers.ifPresent(each -> each.executeOnNetworkThread(task));
@@ -196,12 +201,16 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         return config.controllerPreferred() ? Candidacy.PREFERRED : Candidacy.ORDINARY;
     }
 
+    /** Without detectors, heartbeats are still sent to measure silences. */
+    private static boolean onlyMeasures(BrokerConfig config) {
+        return config.getString(RegentConfigs.FAILURE_DETECTION_CONFIG).equals(RegentConfigs.FAILURE_DETECTION_SESSION);
+    }
+
     private static Optional<SocketPeerWatch> peerWatch(BrokerConfig config, Node self, Connector connector) {
-        return config.failureDetectionByConnection()
+        long silenceMs = config.getLong(RegentConfigs.SILENCE_TIMEOUT_MS_CONFIG);
+        return !onlyMeasures(config) || silenceMs > 0
                 ? Optional.of(new SocketPeerWatch(
-                        self.id(),
-                        connector,
-                        new HeartbeatTimeouts(config.heartbeatTimeoutMs(), config.silenceTimeoutMs())))
+                        self.id(), connector, new HeartbeatTimeouts(config.heartbeatTimeoutMs(), silenceMs)))
                 : Optional.empty();
     }
 
@@ -264,6 +273,11 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
      */
     public Healer healer(HealingSettings settings, ClusterConnection cluster) {
         return new Healer(settings, node, new OperationZnodes(cluster.session()));
+    }
+
+    /** Empty if this node does not watch its peers. */
+    public Optional<SilenceMeter> silenceMeter() {
+        return peers.map(SocketPeerWatch::meter);
     }
 
     public BrokerInsight.ControllerInsight insight(ClusterConnection cluster) {

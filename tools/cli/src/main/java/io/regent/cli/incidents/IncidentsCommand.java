@@ -6,7 +6,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code regent incidents}. */
-@Command(name = "incidents", description = "Show the last failovers and restarts: when, who, why and how long.")
+@Command(
+        name = "incidents",
+        description = "Show the last failovers and restarts: when, who, why and how long.",
+        subcommands = SilencesCommand.class)
 public final class IncidentsCommand implements Runnable {
 
     @Spec

@@ -100,7 +100,7 @@ public interface PeerWatch extends AutoCloseable {
          * Whether this side of a network partition may report the other side. Of two equal halves, only the half with
          * the lowest id reports: both may be alive, and must not fence each other.
          */
-        private static boolean outnumbers(Set<Integer> side, Set<Integer> others) {
+        public static boolean outnumbers(Set<Integer> side, Set<Integer> others) {
             if (side.size() != others.size()) {
                 return side.size() > others.size();
             }

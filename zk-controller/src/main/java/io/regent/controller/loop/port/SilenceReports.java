@@ -86,9 +86,13 @@ public record SilenceReports(Set<Integer> witnesses, Map<PeerWatch.Silent, Set<I
         return reporters.containsAll(remaining) ? remaining : Set.of();
     }
 
-    /** More than half of the other witnesses, and at least two. */
     private boolean areMost(Set<Integer> reporters, int nodeId) {
         int others = witnesses.size() - (witnesses.contains(nodeId) ? 1 : 0);
-        return reporters.size() >= MIN_REPORTERS && 2 * reporters.size() > others;
+        return reporters.size() >= majorityOf(others);
+    }
+
+    /** How many of the other witnesses a verdict needs: more than half, and at least two. */
+    public static int majorityOf(int others) {
+        return Math.max(MIN_REPORTERS, others / 2 + 1);
     }
 }

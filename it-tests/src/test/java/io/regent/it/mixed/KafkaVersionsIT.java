@@ -2,6 +2,7 @@ package io.regent.it.mixed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ZooKeeperView;
@@ -12,6 +13,7 @@ import io.regent.it.fixtures.MixedCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.OperatorSteps;
 import io.regent.local.cluster.NodeName;
+import io.regent.metadata.znode.SilenceDayZnode;
 import io.regent.testing.TestPorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -166,6 +168,7 @@ class KafkaVersionsIT {
 
             operator.expandTopic();
             steps.takeUnder(load);
+            await().atMost(Duration.ofMinutes(2)).ignoreExceptions().untilAsserted(this::kafkasBrokersAreMeasured);
 
             assertThat((cluster.nodes().logOf(KAFKA) + cluster.nodes().logOf(OTHER_KAFKA)).lines())
                     .filteredOn(line -> line.contains("successfully elected as the controller"))
@@ -180,6 +183,14 @@ class KafkaVersionsIT {
             load.stopAndVerify();
             assertThat(load.failures()).isZero();
         }
+    }
+
+    private void kafkasBrokersAreMeasured() throws Exception {
+        String path = SilenceDayZnode.names(zooKeeper.client().getChildren(SilenceDayZnode.PARENT, false))
+                .getLast()
+                .path();
+        SilenceDayZnode stored = SilenceDayZnode.decode(path, read(path).getBytes(UTF_8));
+        assertThat(stored.day().peers()).containsKeys(KAFKA, OTHER_KAFKA);
     }
 
     private void checkFindsNoErrorAndChangesNothing() throws Exception {

@@ -27,7 +27,8 @@ record PropertiesChange(Map<String, String> added, Map<String, String> removed) 
 
     /** The change in the section with this number. */
     static PropertiesChange ofStep(int number) throws IOException {
-        String page = Files.readString(PAGE);
+        // The inter-broker listener of a test's cluster is named PLAINTEXT.
+        String page = Files.readString(PAGE).replace("BROKERS", "PLAINTEXT");
         int start = page.indexOf("\n### " + number + ". ");
         assertThat(start).as("step " + number + " in " + PAGE).isPositive();
         int end = page.indexOf("\n#", start + 1);

@@ -27,7 +27,7 @@ class GeneratedReferenceTest {
 
     @Test
     void theCommandReferenceMatchesTheDefinitionOfEveryCommand() throws IOException {
-        check("commands.md", CommandReference.sections(Main.commandLine().getCommandSpec()));
+        check("commands.md", CommandReference.lines(Main.commandLine().getCommandSpec()));
     }
 
     @Test

@@ -16,7 +16,33 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The requests of a file in {@code resources/conformance}. {@code docs/reference/conformance.md} describes the format.
+ * The requests of a file in {@code resources/conformance}. A script looks like this:
+ *
+ * <pre>{@code
+ * = offsets v0+
+ * let topic:'read', topicId:'$read'
+ * Fetch @123 fetchOffset:<0|7|-1>
+ * }</pre>
+ *
+ * <ul>
+ *   <li>{@code = title} begins a case, in the newest versions. With {@code v3+} or {@code v0-7} it runs once for each
+ *       version, which {@code $v} stands for.
+ *   <li>{@code Fetch @12 a:1, b:'x'} is a request to broker 1, then to broker 2, and {@code Fetch v4 @1} fixes the
+ *       version. An indented line continues it.
+ *   <li>{@code a:1} is a field of Kafka's protocol, at any depth and in the versions that have it. A list of structures
+ *       that is not named has one element.
+ *   <li>{@code let a:1} sets fields for the rest of the case; {@code defaults.txt} has those for all cases.
+ *   <li>{@code <1|2>} makes one request for each alternative.
+ *   <li>{@code records:{count:2}} makes records; {@link Batches} has the options.
+ *   <li>{@code ; until a=1} repeats the request until all fields of that name have that value, in which {@code *}
+ *       stands for any text.
+ *   <li>{@code ; keep id=topicId} makes a field of the response known as {@code $id}; {@link Variables} has the
+ *       built-in names.
+ *   <li>{@code ; ignore text} leaves out the fields whose path has that text.
+ *   <li>{@code ; later} does not wait for the response, and {@code ; collect} compares it now.
+ *   <li>{@code ; as team root} names the senders in the tests with ACLs; {@link ScriptUsers} says who sends otherwise.
+ *   <li>{@code ; unanswered} expects no response, and compares whether the connection stays open.
+ * </ul>
  */
 public final class Script {
     private static final Pattern TITLE = Pattern.compile("(.+?)(?: v(\\d+)(?:\\+|-(\\d+)))?");

@@ -46,8 +46,6 @@ class ManualTest {
             "GroupCoordinatorShard",
             "IllegalArgumentException",
             "IllegalStateException",
-            "InvalidPidMappingException",
-            "InvalidProducerEpochException",
             "KafkaServer",
             "LagMs",
             "MaxBytes",
@@ -56,9 +54,7 @@ class ManualTest {
             "OAuthBearerValidatorCallbackHandler",
             "OutOfMemoryError",
             "PartitionCount",
-            "ProducerFencedException",
             "ReadCount",
-            "Reconfigurable",
             "RequestHandlerAvgIdlePercent",
             "RequestsPerSec",
             "ServiceLoader",
@@ -66,7 +62,6 @@ class ManualTest {
             "StandardAuthorizer",
             "SuppressedAuditLinesPerSec",
             "TopicCount",
-            "TransactionAbortableException",
             "UnderReplicatedPartitions",
             "UsedBytes");
 

@@ -59,6 +59,16 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/debian</directory>
+      <outputDirectory>share/systemd</outputDirectory>
+      <includes>
+        <include>*.service</include>
+        <include>*.default</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>

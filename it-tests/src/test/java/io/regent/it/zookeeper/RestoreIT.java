@@ -2,8 +2,8 @@ package io.regent.it.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.admin.common.Home;
 import io.regent.cli.Main;
+import io.regent.it.fixtures.Guide;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.Awaitility;
@@ -184,14 +184,14 @@ class RestoreIT {
         assertThat(cluster.logOf(id)).containsAnyOf("is being restored", "ClusterIdZNode");
     }
 
-    /** The guide's block of commands that contains this text. */
+    /** The guide's commands that contain this text, for a cluster without logins. */
     private static String commands(String text) throws IOException {
-        String guide = Files.readString(Home.directory().resolve("docs/guide/backup.md"));
-        List<String> blocks = Stream.of(guide.split("\n\n"))
-                .filter(block -> block.startsWith("    ") && block.contains(text))
-                .toList();
-        assertThat(blocks).as("the blocks with " + text).hasSize(1);
-        return blocks.getFirst().stripIndent();
+        return Guide.read("backup")
+                .block(text)
+                .lines()
+                .filter(line -> line.contains(text))
+                .map(line -> line.replace(" --command-config admin.properties", ""))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Runs each line in this JVM. */

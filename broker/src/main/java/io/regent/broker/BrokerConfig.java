@@ -399,6 +399,16 @@ public final class BrokerConfig extends AbstractConfig {
         return getString(RegentConfigs.FAILURE_DETECTION_CONFIG).equals(RegentConfigs.FAILURE_DETECTION_CONNECTION);
     }
 
+    /** Whether the detectors run, but their verdicts are only recorded. */
+    public boolean onlyObservesFailures() {
+        return getString(RegentConfigs.FAILURE_DETECTION_CONFIG).equals(RegentConfigs.FAILURE_DETECTION_OBSERVE);
+    }
+
+    /** Whether the detectors run. */
+    public boolean watchesPeers() {
+        return failureDetectionByConnection() || onlyObservesFailures();
+    }
+
     /**
      * How long a peer may be unresponsive before this node declares it dead without consulting others; 0 disables this.
      */
@@ -408,7 +418,7 @@ public final class BrokerConfig extends AbstractConfig {
 
     /** How long a peer may be unresponsive before this node reports it as silent; 0 disables this. */
     public long silenceTimeoutMs() {
-        return failureDetectionByConnection() ? getLong(RegentConfigs.SILENCE_TIMEOUT_MS_CONFIG) : 0;
+        return watchesPeers() ? getLong(RegentConfigs.SILENCE_TIMEOUT_MS_CONFIG) : 0;
     }
 
     /** Whether a silent broker loses its leaders even if it may continue to acknowledge writes. */

@@ -237,7 +237,7 @@ final class ConfigChecks {
     /** Rejects a timeout that is set although failures are detected by ZooKeeper sessions alone. */
     private static void requireConnections(BrokerConfig config, String key, List<String> problems) {
         require(
-                config.failureDetectionByConnection() || !config.given().containsKey(key) || config.getLong(key) == 0,
+                config.watchesPeers() || !config.given().containsKey(key) || config.getLong(key) == 0,
                 problems,
                 key,
                 config.getLong(key),

@@ -23,11 +23,13 @@ public final class RegentConfigs {
     public static final String FAILURE_DETECTION_CONFIG = "regent.failure.detection";
     public static final String FAILURE_DETECTION_CONNECTION = "connection";
     public static final String FAILURE_DETECTION_SESSION = "session";
+    public static final String FAILURE_DETECTION_OBSERVE = "observe";
     private static final String FAILURE_DETECTION_DOC =
             "How nodes detect that a broker or the controller has failed. With 'connection', a node is declared "
                     + "dead as soon as its connections have closed together and its "
                     + "advertised listener refuses new ones. Nodes also exchange heartbeats to detect hangs and network "
-                    + "failures. With 'session', a node is dead only when its ZooKeeper session ends, as in Apache Kafka.";
+                    + "failures. With 'session', a node is dead only when its ZooKeeper session ends, as in Apache Kafka. "
+                    + "With 'observe', only sessions count too, but the detectors run, and 'regent incidents' shows their verdicts.";
 
     public static final String HEARTBEAT_TIMEOUT_MS_CONFIG = "regent.failure.heartbeat.timeout.ms";
     private static final String HEARTBEAT_TIMEOUT_MS_DOC =
@@ -157,7 +159,8 @@ public final class RegentConfigs {
                         FAILURE_DETECTION_CONFIG,
                         ConfigDef.Type.STRING,
                         FAILURE_DETECTION_CONNECTION,
-                        ConfigDef.ValidString.in(FAILURE_DETECTION_CONNECTION, FAILURE_DETECTION_SESSION),
+                        ConfigDef.ValidString.in(
+                                FAILURE_DETECTION_CONNECTION, FAILURE_DETECTION_SESSION, FAILURE_DETECTION_OBSERVE),
                         ConfigDef.Importance.MEDIUM,
                         FAILURE_DETECTION_DOC)
                 .define(

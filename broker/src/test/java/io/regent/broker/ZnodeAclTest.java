@@ -13,6 +13,7 @@ import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.network.LogLines;
 import io.regent.broker.security.TestCertificates;
 import io.regent.metadata.znode.ConfigZnode;
+import io.regent.metadata.znode.IncidentsZnode;
 import io.regent.metadata.znode.SilenceDayZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.zk.client.ZkSecurity;
@@ -114,6 +115,7 @@ class ZnodeAclTest {
                 .until(() -> !owner.getChildren().forPath(silences).isEmpty());
         first.kill();
         await().atMost(LIMIT).until(() -> !second.liveBrokerIds().contains(1));
+        await().atMost(LIMIT).until(() -> owner.checkExists().forPath(CHROOT + IncidentsZnode.PATH) != null);
 
         Map<String, String> acls = acls(owner, "/site");
 

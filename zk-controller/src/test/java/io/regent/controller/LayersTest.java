@@ -37,6 +37,7 @@ class LayersTest {
                         "io.regent.controller.core",
                         "io.regent.controller.core.planner",
                         "io.regent.controller.core.healing",
+                        "io.regent.controller.core.incident",
                         "io.regent.controller.election.fitness",
                         "io.regent.controller.loop.port",
                         "io.regent.controller.loop.state",

@@ -759,7 +759,7 @@ public final class BrokerAssembly {
             controller.setStalled(now != Availability.FULL);
             server.setAvailability(now);
         };
-        long hangTimeoutMs = config.heartbeatTimeoutMs();
+        long hangTimeoutMs = config.onlyObservesFailures() ? 0 : config.heartbeatTimeoutMs();
         parts.keep(
                         "disk watch",
                         new StallWatch(

@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
  * <p>{@code /regent/silence/3} says that node 3 is a witness, which reports silence. {@code /regent/silence/v2-3-2-5h}
  * is its report in format 2: it gets no responses from the nodes 2 and 5, and the host of 5 accepts connections.
  *
+ * <p>A node that only observes puts {@code observer-} before both names. No version of Regent acts on these.
+ *
  * <p>Format 1 is only read. It has a znode for each silent node, with its broker epoch:
  * {@code /regent/silence/3-2-4711}. A node that knows only that format ignores the newer reports and counts their
  * witnesses, so it reaches fewer verdicts, never more.
@@ -24,6 +26,7 @@ public final class SilenceZnodes {
 
     private static final String FORMAT_2 = "v2";
     private static final String HANGS = "h";
+    private static final String OBSERVER = "observer-";
     private static final Pattern NODE_ID = Pattern.compile("\\d{1,10}");
     private static final Pattern FORMAT_1 = Pattern.compile("(\\d{1,9})-(\\d{1,9})-\\d{1,18}");
 
@@ -42,6 +45,16 @@ public final class SilenceZnodes {
 
     public static String witnessPath(int witness) {
         return PARENT + "/" + witness;
+    }
+
+    /** What an observer writes in place of this path of a witness. */
+    public static String ofObserver(String path) {
+        return path.replace(PARENT + "/", PARENT + "/" + OBSERVER);
+    }
+
+    /** The name that a child would have if its writer did not only observe. */
+    public static String asWitness(String child) {
+        return child.startsWith(OBSERVER) ? child.substring(OBSERVER.length()) : child;
     }
 
     public static String path(Report report) {

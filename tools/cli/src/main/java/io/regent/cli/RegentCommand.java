@@ -89,7 +89,7 @@ final class RegentCommand implements Callable<Integer> {
                 new FeatureCommand(),
                 new ReplicasCommand(),
                 new MaintenanceCommand(),
-                new IncidentsCommand(),
+                new IncidentsCommand(providers),
                 new BackupCommand(),
                 new MigrateCommand()));
         providers.forEach(provider -> all.addAll(provider.commands()));

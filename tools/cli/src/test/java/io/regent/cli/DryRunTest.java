@@ -71,6 +71,7 @@ class DryRunTest {
             "feature list",
             "replicas plan",
             "replicas status",
+            "incidents show",
             "maintenance check",
             "maintenance status",
             "incidents silences",

@@ -7,7 +7,7 @@ const SVG = 'http://www.w3.org/2000/svg';
  * Replaces the content of an <svg>. All texts are set as texts.
  *
  * from, to: milliseconds, the ends of the time axis; 0 is where the story begins
- * lanes: [{name, bars: [{from, to, kind, text}]}], kind being a class of style.css
+ * lanes: [{name, bars: [{from, to, kind}]}], kind being a class of style.css
  * marks: [milliseconds] of vertical lines through all lanes
  */
 export function drawLanes(svg, { from, to, lanes, marks }) {
@@ -30,7 +30,6 @@ export function drawLanes(svg, { from, to, lanes, marks }) {
     for (const bar of lane.bars) {
       const length = Math.max(3, x(bar.to) - x(bar.from));
       add('rect', { class: bar.kind, x: x(bar.from), y: y - 5, width: length, height: 10, rx: Math.min(5, length / 2) });
-      if (bar.text && bar.text.length * 7 < length) add('text', { x: x(bar.from) + 2, y: y + 17, class: 'soft' }, bar.text);
     }
   });
   const step = niceStep((to - from) / (width < 600 ? 3 : 7));

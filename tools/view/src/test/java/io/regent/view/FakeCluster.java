@@ -12,6 +12,9 @@ import io.regent.controller.election.fitness.Finding;
 import io.regent.controller.loop.status.NoticedDeath;
 import io.regent.controller.loop.status.PastTerm;
 import io.regent.metadata.ForeignRate;
+import io.regent.metadata.Incident.Stage;
+import io.regent.metadata.Incident.Step;
+import io.regent.metadata.IncidentLog;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,6 +62,7 @@ public final class FakeCluster implements ControllerInsight {
     private final AtomicInteger epoch = new AtomicInteger(1);
     private volatile long electedMs = System.currentTimeMillis();
     private volatile List<NoticedDeath> deaths = List.of();
+    private volatile IncidentLog incidents = IncidentLog.EMPTY;
 
     public BrokerInsight insight() {
         return new BrokerInsight(
@@ -108,6 +112,16 @@ public final class FakeCluster implements ControllerInsight {
         List<NoticedDeath> longer = new ArrayList<>(deaths);
         longer.add(new NoticedDeath(node, System.currentTimeMillis(), "its connection closed"));
         deaths = List.copyOf(longer);
+        record(new Step(System.currentTimeMillis(), Stage.VERDICT, node, 1, 0, "its connection closed"));
+    }
+
+    public void record(Step... steps) {
+        incidents = incidents.with(List.of(steps));
+    }
+
+    @Override
+    public CompletableFuture<IncidentLog> incidents() {
+        return respond(incidents);
     }
 
     /** Announces these live brokers and partition states. */

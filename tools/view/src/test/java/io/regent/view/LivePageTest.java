@@ -8,6 +8,8 @@ import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.election.fitness.Finding;
 import io.regent.metadata.ForeignRate;
+import io.regent.metadata.Incident.Stage;
+import io.regent.metadata.Incident.Step;
 import io.regent.testing.Browser;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -223,6 +225,7 @@ class LivePageTest {
         click("#topics .opener");
         await("#topics .details", "refuses writes, needs 2 in sync");
         assertThat(browser.text("#topics .settings")).contains("retention.ms = 604800000 (7 days)", "(100 MB)");
+        await("#failover-title", "failure");
         assertThat(browser.text("#failover-title")).containsPattern("at .*\\d\\d:\\d\\d:\\d\\d");
         assertReadable("below-min-isr");
     }
@@ -282,7 +285,7 @@ class LivePageTest {
         browser.open(endpoint.url(), 1400, 900);
 
         await("#verdict", "66 partitions under-replicated.");
-        await("#steps", "all partitions have a leader");
+        await("#steps", "node 2 is declared dead");
         await("#reassignments [data-key=orders-1]", "300 MB of 1 GB");
         await("#reassignments [data-key=orders-5]", "2.61 MB of 40.4 MB");
         await("#reassignments [data-key=orders-5]", "broker 2 is down");
@@ -337,17 +340,25 @@ class LivePageTest {
     }
 
     @Test
-    void aDeathThatIsNoticedAfterTheFailoverDoesNotHideIt() {
-        cluster.announce(List.of(1, 2, 3), orders(1, 2, 3));
-        cluster.elect(3);
-        cluster.announce(List.of(1, 3), orders(1, 3));
-        browser.open(endpoint.url(), 1000, 900);
-        await("#steps", "broker 3 is the controller");
+    void theNewestIncidentIsDrawnAndAnOlderOneCanBeChosen() {
+        openShop();
+        long ms = System.currentTimeMillis() - 60_000;
+        cluster.record(
+                new Step(ms - 90_000, Stage.WOULD_ACT, 3, 1, 0, "it does not respond to nodes [1, 2]"),
+                new Step(ms - 87_000, Stage.RESPONDS, 3, 1),
+                new Step(ms, Stage.VERDICT, 2, 1, 0, "its connections closed"),
+                new Step(ms + 20, Stage.ELECTED, 1, 2),
+                new Step(ms + 60, Stage.LEADERS_MOVED, 1, 2, 4, ""),
+                new Step(ms + 90, Stage.ANNOUNCED, 1, 2),
+                new Step(ms + 4_000, Stage.UNCLEAN_START, 2, 2),
+                new Step(ms + 5_000, Stage.IN_SYNC, 1, 2));
+        browser.open(endpoint.url(), 1400, 900);
+        await("#failover-facts", "new leaders after 90 ms");
+        assertReadable("incidents");
 
-        cluster.die(2);
-
-        await("#steps", "broker 2 is declared dead");
-        assertThat(browser.text("#steps")).contains("broker 3 is the controller", "all partitions have a leader");
+        click("#incidents [data-key='1'] button");
+        await("#failover-title", "Incident 1: false alarm");
+        await("#steps", "node 3 responds again");
     }
 
     @Test

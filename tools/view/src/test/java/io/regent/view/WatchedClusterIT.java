@@ -485,7 +485,7 @@ class WatchedClusterIT {
             System.out.println("The page named the new controller " + (changedMs - killedMs) + " ms after the kill.");
             Awaitility.await()
                     .atMost(SOON)
-                    .until(() -> browser.text("#steps").contains("all partitions have a leader"));
+                    .until(() -> browser.text("#steps").contains("node " + controller + " is declared dead"));
             assertThat(browser.text("#verdict"))
                     .contains("Broker " + cluster(watched).at("/controller/id").asInt() + " is the controller");
             browser.screenshot(Path.of("target", "screenshots", "failover.png"));

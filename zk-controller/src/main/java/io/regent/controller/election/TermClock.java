@@ -3,6 +3,7 @@ package io.regent.controller.election;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.core.incident.Sighting;
 import io.regent.controller.loop.port.Timers;
 import io.regent.controller.loop.status.ControllerMetrics;
 import io.regent.controller.loop.status.TermHistory;
@@ -56,6 +57,7 @@ public final class TermClock implements TermObserver {
         long tookMs = timers.nowMs() - electedMs;
         timeline.loaded(term, image.topics().size(), image.partitionCount(), brokers, tookMs);
         history.reached("loaded", tookMs);
+        history.sightings().add(new Sighting.Loaded(), timers.nowMs());
     }
 
     @Override
@@ -73,6 +75,7 @@ public final class TermClock implements TermObserver {
             history.reached("decided", now - decidingMs);
         }
         decidedMs.add(now);
+        history.sightings().decided();
     }
 
     @Override
@@ -92,6 +95,7 @@ public final class TermClock implements TermObserver {
     @Override
     public void durable(Decision decision, int commits) {
         long sinceMs = decidedMs.remove();
+        history.sightings().durable(decision, sinceMs, timers.nowMs());
         if (isLogged(decision)) {
             timeline.committed(term, commits, timers.nowMs() - sinceMs);
             history.reached("committed", timers.nowMs() - sinceMs);
@@ -103,8 +107,14 @@ public final class TermClock implements TermObserver {
         }
     }
 
+    @Override
+    public void announcing() {
+        history.sightings().sent();
+    }
+
     /** All brokers have acknowledged everything announced so far. Only the first time in a term is logged. */
     public void allAcknowledged() {
+        history.sightings().acknowledged(timers.nowMs());
         if (firstAnnouncementPending) {
             firstAnnouncementPending = false;
             timeline.announced(term, brokers, timers.nowMs() - announcingMs);
@@ -114,6 +124,7 @@ public final class TermClock implements TermObserver {
 
     /** Discards the measurements of a term that is over. */
     public void ended() {
+        history.sightings().termEnded(timers.nowMs());
         decidedMs.clear();
         workedNanos = 0;
         firstAnnouncementPending = false;

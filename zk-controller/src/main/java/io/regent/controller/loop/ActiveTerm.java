@@ -127,6 +127,7 @@ final class ActiveTerm {
     private void announce(Announcements announcements) {
         if (!announcements.isEmpty()) {
             ports.link().announce(term, announcements);
+            observer.announcing();
         }
     }
 

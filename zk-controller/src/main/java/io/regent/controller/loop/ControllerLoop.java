@@ -4,9 +4,11 @@ import io.regent.common.AttemptLimit;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.core.incident.Sighting;
 import io.regent.controller.detect.verdict.AvoidedBrokers;
 import io.regent.controller.detect.verdict.DeathReports;
 import io.regent.controller.detect.verdict.FlappingNodes;
+import io.regent.controller.detect.verdict.ObservedVerdicts;
 import io.regent.controller.detect.verdict.PartialCuts;
 import io.regent.controller.detect.verdict.Peers;
 import io.regent.controller.detect.verdict.RollCalls;
@@ -32,7 +34,10 @@ import io.regent.controller.loop.state.NodeSettings;
 import io.regent.controller.loop.status.ControllerMetrics;
 import io.regent.controller.loop.status.LoopStatus;
 import io.regent.controller.loop.status.TermHistory;
+import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Incident.Stage;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -156,6 +161,8 @@ public final class ControllerLoop {
     private final Deregistrations deregistrations;
     private final DeathReports deathReports;
     private final SilentNodes silentNodes;
+    private final PeerWatch detector;
+    private final Optional<ObservedVerdicts> observer;
     private final PartialCuts cuts;
     private final FlappingNodes flapping;
     private final StandingReporter standing;
@@ -187,13 +194,16 @@ public final class ControllerLoop {
 
     ControllerLoop(
             NodeSettings settings,
-            LoopPorts ports,
+            LoopPorts given,
             ControllerMetrics metrics,
             TermHistory history,
             Runnable wakeUp,
             Core.Factory cores) {
         this.settings = settings;
-        this.ports = ports;
+        this.detector = given.peers();
+        this.ports = settings.onlyObserves()
+                ? new LoopPorts(given.store(), given.link(), PeerWatch.NONE, given.timers())
+                : given;
         this.wakeUp = wakeUp;
         this.cores = cores;
         this.metrics = metrics;
@@ -202,14 +212,14 @@ public final class ControllerLoop {
         this.clock = new TermClock(timeline, ports.timers(), metrics, history);
         this.phase = new CurrentPhase(ports.timers(), this::post);
         this.rollCalls = new RollCalls(settings.nodeId(), ports.peers(), phase::afterInAnyPhase);
-        this.peers = new Peers(
-                ports.peers(),
-                rollCalls,
-                nodes -> ports.link().nodesObserved(nodes, settings.candidacy() != Candidacy.NEVER));
+        this.peers = new Peers(ports.peers(), rollCalls, this::nodesObserved);
         this.deregistrations = new Deregistrations(ports.store(), peers);
         DeathListener deaths = new DeathListener();
         this.deathReports = new DeathReports(ports, phase, peers, deaths);
         this.silentNodes = new SilentNodes(settings, ports, peers, deaths);
+        this.observer = settings.onlyObserves()
+                ? Optional.of(new ObservedVerdicts(settings, given, phase, deaths))
+                : Optional.empty();
         this.cuts = new PartialCuts(settings.nodeId(), peers, silentNodes);
         this.flapping = new FlappingNodes(ports.timers(), phase::afterInAnyPhase);
         this.standing = new StandingReporter(settings.nodeId(), peers, silentNodes, () -> status.knownEpoch());
@@ -231,10 +241,11 @@ public final class ControllerLoop {
 
     /** Starts receiving events from the ports. Called once. */
     public void start() {
-        ports.peers().start(report -> post(new Inbound.FromPeerWatch(report)));
+        detector.start(report -> post(new Inbound.FromPeerWatch(report)));
         ports.link().start(event -> post(new Inbound.FromLink(event)));
         ports.store().start(event -> post(new Inbound.FromStore(event)));
         silentNodes.start();
+        observer.ifPresent(ObservedVerdicts::start);
     }
 
     /**
@@ -335,10 +346,19 @@ public final class ControllerLoop {
 
     private void process(Inbound message) {
         switch (message) {
-            case Inbound.FromStore(StoreEvent event) -> storeEvent(event);
+            case Inbound.FromStore(StoreEvent event) -> {
+                storeEvent(event);
+                observer.ifPresent(each -> each.observed(event));
+            }
             case Inbound.FromLink(LinkEvent event) -> linkEvent(event);
             case Inbound.FromClient client -> request(client);
-            case Inbound.FromPeerWatch(PeerWatch.Report report) -> peerReport(report);
+            case Inbound.FromPeerWatch(PeerWatch.Report report) -> {
+                if (observer.isPresent()) {
+                    observer.get().reported(report);
+                } else {
+                    peerReport(report);
+                }
+            }
             case Inbound.Surveyed surveyed -> {
                 fitness.surveyed(surveyed.survey());
                 protocolMayHaveChanged();
@@ -510,9 +530,36 @@ public final class ControllerLoop {
         }
     }
 
-    private final class DeathListener implements DeathReports.Listener, SilentNodes.Listener {
+    private void nodesObserved(List<BrokerRegistration> nodes) {
+        ports.link().nodesObserved(nodes, settings.candidacy() != Candidacy.NEVER);
+        saw(new Sighting.Nodes(nodes));
+    }
+
+    private void saw(Sighting sighting) {
+        history.sightings().add(sighting, ports.timers().nowMs());
+    }
+
+    private final class DeathListener
+            implements DeathReports.Listener, SilentNodes.Listener, ObservedVerdicts.Listener {
+        @Override
+        public void verdict(Stage stage, PeerWatch.Dead dead) {
+            // A late verdict on a former process says nothing about the one that is registered now.
+            if (peers.isOfLastRegistration(dead)) {
+                saw(new Sighting.Verdict(stage, dead.brokerId(), dead.evidence(), candidate.isFollowed(dead)));
+            }
+        }
+
+        @Override
+        public void verdictEnded(int nodeId) {
+            if (!peers.hasVerdict(nodeId)
+                    && observer.filter(each -> each.hasVerdict(nodeId)).isEmpty()) {
+                saw(new Sighting.Responds(nodeId));
+            }
+        }
+
         @Override
         public void died(PeerWatch.Dead dead) {
+            verdict(Stage.VERDICT, dead);
             history.died(dead, ports.timers().nowMs());
             flapping.suspected(dead);
             replace(dead);
@@ -521,6 +568,7 @@ public final class ControllerLoop {
 
         @Override
         public void unreachable(PeerWatch.Dead dead) {
+            verdict(Stage.UNREACHABLE, dead);
             if (activeTerm != null) {
                 timeline.keepsLeaders(activeTerm.term(), dead);
             } else if (candidate.isFollowed(dead)) {
@@ -531,7 +579,8 @@ public final class ControllerLoop {
         }
 
         @Override
-        public void reachable() {
+        public void reachable(int nodeId) {
+            verdictEnded(nodeId);
             liveBrokersMayHaveChanged();
         }
 
@@ -550,6 +599,7 @@ public final class ControllerLoop {
 
         @Override
         public void revived(int brokerId, String reason) {
+            verdictEnded(brokerId);
             if (!peers.isSuspected(brokerId)) {
                 flapping.revived(brokerId);
                 if (activeTerm != null) {

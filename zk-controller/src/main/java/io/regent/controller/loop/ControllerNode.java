@@ -48,6 +48,7 @@ public final class ControllerNode implements AutoCloseable {
     private final CoordinationStore store;
     private final BrokerLink link;
     private final PeerWatch peers;
+    private final boolean onlyObserves;
     private final ControllerMetrics metrics = new ControllerMetrics();
     private final ControllerLoop loop;
     private final Semaphore work = new Semaphore(0);
@@ -64,6 +65,7 @@ public final class ControllerNode implements AutoCloseable {
         this.store = store;
         this.link = link;
         this.peers = peers;
+        this.onlyObserves = settings.onlyObserves();
         this.clock = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().daemon().name("controller-timer").factory());
         clock.setRemoveOnCancelPolicy(true);
@@ -159,7 +161,7 @@ public final class ControllerNode implements AutoCloseable {
 
     /** Whether the node may have just died: see {@link PeerWatch#isSuspect}. */
     public boolean isSuspect(int brokerId) {
-        return peers.isSuspect(brokerId);
+        return !onlyObserves && peers.isSuspect(brokerId);
     }
 
     /** Whether any node may have just died. Work that can wait should then leave the processors to the failover. */

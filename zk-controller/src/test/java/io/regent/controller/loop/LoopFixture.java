@@ -19,6 +19,7 @@ abstract class LoopFixture {
     final FakePeers peers = new FakePeers();
     final VirtualTimers timers = new VirtualTimers();
     final ControllerMetrics metrics = new ControllerMetrics();
+    final TermHistory history = new TermHistory(0);
     ControllerLoop loop;
 
     void start(int nodeId, Candidacy candidacy, boolean autoRebalance, Core.Factory cores) {
@@ -29,7 +30,7 @@ abstract class LoopFixture {
 
     void start(NodeSettings settings, Core.Factory cores) {
         loop = new ControllerLoop(
-                settings, new LoopPorts(store, link, peers, timers), metrics, new TermHistory(0), () -> {}, cores);
+                settings, new LoopPorts(store, link, peers, timers), metrics, history, () -> {}, cores);
         loop.start();
     }
 

@@ -7,6 +7,8 @@ import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.status.NoticedDeath;
 import io.regent.controller.loop.status.PastTerm;
 import io.regent.controller.zk.shared.ClusterZnodes;
+import io.regent.controller.zk.shared.StoredIncidents;
+import io.regent.metadata.IncidentLog;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +17,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** What this node knows of the controller, from its local controller and from ZooKeeper. Any thread. */
-record KnownController(ControllerNode node, ClusterZnodes znodes) implements BrokerInsight.ControllerInsight {
+record KnownController(ControllerNode node, ClusterZnodes znodes, StoredIncidents stored)
+        implements BrokerInsight.ControllerInsight {
     @Override
     public int epoch() {
         return node.knownControllerEpoch();
@@ -29,6 +32,11 @@ record KnownController(ControllerNode node, ClusterZnodes znodes) implements Bro
     @Override
     public List<PastTerm> terms() {
         return node.history().terms();
+    }
+
+    @Override
+    public CompletableFuture<IncidentLog> incidents() {
+        return stored.read();
     }
 
     @Override

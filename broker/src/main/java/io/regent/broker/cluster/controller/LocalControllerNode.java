@@ -31,7 +31,9 @@ import io.regent.controller.loop.state.Candidacy;
 import io.regent.controller.loop.state.NodeSettings;
 import io.regent.controller.loop.status.LoopStatus;
 import io.regent.controller.zk.healing.Healer;
+import io.regent.controller.zk.shared.IncidentRecorder;
 import io.regent.controller.zk.shared.OperationZnodes;
+import io.regent.controller.zk.shared.StoredIncidents;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
@@ -64,6 +66,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     private final Consumer<Runnable> networkThreads;
     private final Optional<SocketPeerWatch> peers;
     private final Optional<JitWarmUp> warmUp;
+    private final Optional<IncidentRecorder> recorder;
     private final MetadataCache metadata;
     private final Function<ListenerName, Node> self;
 
@@ -78,6 +81,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
             Consumer<Runnable> networkThreads,
             Optional<SocketPeerWatch> peers,
             Optional<JitWarmUp> warmUp,
+            Optional<IncidentRecorder> recorder,
             MetadataCache metadata,
             Function<ListenerName, Node> self) {
         this.node = node;
@@ -85,6 +89,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         this.networkThreads = networkThreads;
         this.peers = peers;
         this.warmUp = warmUp;
+        this.recorder = recorder;
         this.metadata = metadata;
         this.self = self;
     }
@@ -115,10 +120,14 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 controllerSettings,
                 config.autoLeaderRebalanceEnable(),
                 TimeUnit.SECONDS.toMillis(config.leaderImbalanceCheckIntervalSeconds()),
-                config.unsafeFailoverEnable());
+                config.unsafeFailoverEnable(),
+                config.onlyObservesFailures());
         LinkSettings link =
                 linkSettings(config, self.id(), config.hasBrokerRole() ? Optional.empty() : Optional.of(registration));
         ZkStore store = new ZkStore(cluster.session(), self.id(), nodeRegistration::isRegistered);
+        if (settings.onlyObserves()) {
+            store.onlyObserve();
+        }
         store.prepare();
         Connector connector =
                 new Connector(config.controllerListenerName().value(), HostResolver.SYSTEM, controlSecurity);
@@ -150,12 +159,16 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                         store::cachedPartitions))
                 : Optional.empty();
         node.onStandingChanged(nodeRegistration::standingChanged);
+        Optional<IncidentRecorder> recorder = config.hasControllerRole()
+                ? Optional.of(new IncidentRecorder(settings, node.history().sightings(), cluster.session()))
+                : Optional.empty();
         return new LocalControllerNode(
                 node,
                 store,
                 networkThreads,
                 peers,
                 warmUp,
+                recorder,
                 metadata,
                 listener -> node(registration.withEndpoints(nodeRegistration.advertised()), listener));
     }
@@ -203,7 +216,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
 
     /** Without detectors, heartbeats are still sent to measure silences. */
     private static boolean onlyMeasures(BrokerConfig config) {
-        return config.getString(RegentConfigs.FAILURE_DETECTION_CONFIG).equals(RegentConfigs.FAILURE_DETECTION_SESSION);
+        return !config.watchesPeers();
     }
 
     private static Optional<SocketPeerWatch> peerWatch(BrokerConfig config, Node self, Connector connector) {
@@ -236,6 +249,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
 
     /** Makes this node a candidate in controller elections. */
     public void start() {
+        recorder.ifPresent(IncidentRecorder::start);
         node.start();
         warmUp.ifPresent(JitWarmUp::start);
     }
@@ -249,6 +263,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     @Override
     public void close() {
         warmUp.ifPresent(JitWarmUp::close);
+        recorder.ifPresent(IncidentRecorder::close);
         node.close();
     }
 
@@ -281,7 +296,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     }
 
     public BrokerInsight.ControllerInsight insight(ClusterConnection cluster) {
-        return new KnownController(node, cluster.znodes());
+        return new KnownController(node, cluster.znodes(), new StoredIncidents(cluster.session()));
     }
 
     @Override

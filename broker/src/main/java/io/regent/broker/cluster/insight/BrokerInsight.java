@@ -8,6 +8,7 @@ import io.regent.controller.election.fitness.Finding;
 import io.regent.controller.loop.status.NoticedDeath;
 import io.regent.controller.loop.status.PastTerm;
 import io.regent.metadata.ForeignRate;
+import io.regent.metadata.IncidentLog;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,9 @@ public record BrokerInsight(
 
         /** The last deaths that this node noticed, oldest first. */
         List<NoticedDeath> deaths();
+
+        /** Reads the record of incidents from ZooKeeper. */
+        CompletableFuture<IncidentLog> incidents();
 
         /**
          * The brokers that this node suspects. The controller may still announce a suspected leader that no other

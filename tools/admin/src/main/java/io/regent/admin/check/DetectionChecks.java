@@ -146,7 +146,8 @@ final class DetectionChecks {
         }
         List<Integer> watchers = regentNodes.stream()
                 .filter(node -> node != id
-                        && !says(node, RegentConfigs.FAILURE_DETECTION_CONFIG, RegentConfigs.FAILURE_DETECTION_SESSION))
+                        && !says(node, RegentConfigs.FAILURE_DETECTION_CONFIG, RegentConfigs.FAILURE_DETECTION_SESSION)
+                        && !says(node, RegentConfigs.FAILURE_DETECTION_CONFIG, RegentConfigs.FAILURE_DETECTION_OBSERVE))
                 .toList();
         if (death == Death.KILLED) {
             return watchers.isEmpty()

@@ -79,7 +79,11 @@ class DetectionChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"regent.failure.detection, session", "regent.failure.silence.timeout.ms, 0"})
+    @CsvSource({
+        "regent.failure.detection, session",
+        "regent.failure.detection, observe",
+        "regent.failure.silence.timeout.ms, 0"
+    })
     void aKeyThatSwitchesDetectionOffIsNamed(String key, String value) {
         given.controller(101).controller(102).with(key, value);
 

@@ -101,6 +101,16 @@ public final class ClientOptions {
 
     /** @throws CommandFailure if {@code --zookeeper} is empty, or the options name two clusters */
     public Optional<String> zooKeeper() {
+        // Options that went to the parent would be ignored, and the command would read another cluster.
+        if (spec.parent() != null
+                && spec.parent().findOption("--zookeeper") != null
+                && !spec.parent()
+                        .commandLine()
+                        .getParseResult()
+                        .matchedOptions()
+                        .isEmpty()) {
+            throw new CommandFailure("give the options after \"" + spec.name() + "\"");
+        }
         if (Stream.of(zooKeeper, bootstrap, directory).filter(Objects::nonNull).count() > 1) {
             throw new CommandFailure("give only one of --zookeeper, --bootstrap-server and --dir");
         }

@@ -1,5 +1,7 @@
 package io.regent.cli.common;
 
+import io.regent.metadata.Incident;
+import java.nio.file.Path;
 import java.util.List;
 
 /** A service by which another module adds subcommands to {@code regent}. */
@@ -9,4 +11,11 @@ public interface CommandProvider {
 
     /** The same for the subcommands of {@code regent cluster}. */
     List<Object> clusterCommands();
+
+    /**
+     * Writes an incident as a page like the report of a drill.
+     *
+     * @param arguments those of the running command, which the page repeats
+     */
+    void writeReport(Incident incident, Path file, List<String> arguments);
 }

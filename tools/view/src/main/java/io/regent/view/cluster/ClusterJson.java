@@ -6,8 +6,11 @@ import com.google.common.collect.Maps;
 import io.regent.admin.health.Change;
 import io.regent.admin.health.Condition;
 import io.regent.admin.health.HealthCriteria;
+import io.regent.admin.health.IncidentLanes;
+import io.regent.admin.health.IncidentText;
 import io.regent.admin.health.Overview;
 import io.regent.admin.output.Document;
+import io.regent.admin.output.JsonValues;
 import io.regent.admin.reading.ClusterReadings;
 import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.insight.BrokerInsight;
@@ -17,6 +20,7 @@ import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.controller.election.fitness.Finding;
 import io.regent.controller.loop.status.NoticedDeath;
 import io.regent.metadata.ForeignRate;
+import io.regent.metadata.IncidentLog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -38,6 +42,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class ClusterJson implements AutoCloseable {
     private static final int SHOWN_CHANGES = 50;
+    private static final int SHOWN_INCIDENTS = 10;
 
     /** A new controller reaches all brokers within this time, even in a large cluster. */
     private static final long ANNOUNCEMENT_MS = 10_000;
@@ -53,6 +58,7 @@ public final class ClusterJson implements AutoCloseable {
     private final ReassignmentsJson reassignments;
     private final TransactionsJson transactions;
     private final Latest<List<ForeignRate>> lowerRates;
+    private final Latest<List<Document>> incidents;
     private final TopicsJson topics;
     private final GroupsJson groups;
 
@@ -74,6 +80,7 @@ public final class ClusterJson implements AutoCloseable {
         this.terms = new Terms(broker.brokerId(), broker.controller());
         this.transactions = new TransactionsJson(broker.transactions(), System::currentTimeMillis);
         this.lowerRates = new Latest<>(broker.lowerRates());
+        this.incidents = new Latest<>(() -> broker.controller().incidents().thenApply(ClusterJson::incidents));
         this.topics = new TopicsJson(broker, readings, history::overview);
         this.groups = new GroupsJson(readings.groups());
         broker.metadata().addListener(history);
@@ -97,8 +104,9 @@ public final class ClusterJson implements AutoCloseable {
         var moving = reassignments.read();
         var open = transactions.read();
         var rates = lowerRates.read();
+        var recorded = incidents.read();
         Optional<OperationsState> operations = broker.operations().get().join();
-        CompletableFuture.allOf(moving, open, rates).join();
+        CompletableFuture.allOf(moving, open, rates, recorded).join();
         Overview overview = history.overview();
         MetadataSnapshot now = overview.snapshot();
         OptionalLong cutOffMs = broker.zooKeeperUnreachableSinceMs().get();
@@ -122,6 +130,7 @@ public final class ClusterJson implements AutoCloseable {
                 .with(OperationsJson.of(operations, rates.join()))
                 .with("transactions", open.join().map(TransactionsJson::of))
                 .with("groups", groups.summary())
+                .with("incidents", recorded.join())
                 .with("terms", Lists.transform(terms.all(), ClusterJson::term))
                 .with("changes", Lists.transform(history.changes(SHOWN_CHANGES), ClusterJson::change))
                 .with("deaths", Lists.transform(broker.controller().deaths(), ClusterJson::death))
@@ -251,6 +260,24 @@ public final class ClusterJson implements AutoCloseable {
 
     private static Document shortState(PartitionMetadata state) {
         return Document.of("leader", state.hasLeader() ? state.leader() : null).with("isr", state.isr());
+    }
+
+    private static List<Document> incidents(IncidentLog log) {
+        return log.incidents().reversed().stream()
+                .limit(SHOWN_INCIDENTS)
+                .map(incident -> IncidentText.document(incident)
+                        .with("facts", IncidentText.facts(incident))
+                        .with(
+                                "lanes",
+                                IncidentLanes.of(incident).entrySet().stream()
+                                        .map(lane -> Document.of("node", lane.getKey())
+                                                .with(
+                                                        "spans",
+                                                        lane.getValue().stream()
+                                                                .map(JsonValues::fields)
+                                                                .toList()))
+                                        .toList()))
+                .toList();
     }
 
     private static Document death(NoticedDeath death) {

@@ -141,6 +141,11 @@ public final class Peers {
         return deaths.containsKey(nodeId) || silent.contains(nodeId);
     }
 
+    /** Whether the node is suspected or unreachable. */
+    public boolean hasVerdict(int nodeId) {
+        return isSuspected(nodeId) || isUnreachable(nodeId);
+    }
+
     /** The registered brokers without the suspected ones. */
     public List<BrokerRegistration> live() {
         return brokers.stream().filter(broker -> !isSuspected(broker.id())).toList();

@@ -29,7 +29,7 @@ public final class SilentNodes {
         void unreachable(PeerWatch.Dead dead);
 
         /** A node that was unreachable responds again. */
-        void reachable();
+        void reachable(int nodeId);
 
         /** The node is no longer suspected for its silence. */
         void revived(int brokerId, String reason);
@@ -123,7 +123,7 @@ public final class SilentNodes {
             if (peers.silenceEnded(node.id())) {
                 listener.revived(node.id(), "the other nodes get responses from it");
             } else if (before != null) {
-                listener.reachable();
+                listener.reachable(node.id());
             }
             return;
         }

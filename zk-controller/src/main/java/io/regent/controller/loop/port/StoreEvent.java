@@ -104,8 +104,16 @@ public sealed interface StoreEvent {
     /** The nodes that are configured as preferred controllers. */
     record PreferredControllersObserved(Set<Integer> nodeIds) implements StoreEvent {}
 
-    /** The witnesses' reports about silent nodes, after each change. */
-    record SilenceObserved(SilenceReports reports) implements StoreEvent {}
+    /**
+     * The witnesses' reports about silent nodes, after each change.
+     *
+     * @param withObservers the same with the reports of nodes that only observe. Nothing may act on these
+     */
+    record SilenceObserved(SilenceReports reports, SilenceReports withObservers) implements StoreEvent {
+        public SilenceObserved(SilenceReports reports) {
+            this(reports, reports);
+        }
+    }
 
     /** A change that the loop only passes on to the core. */
     record Observed(Event event) implements StoreEvent {}

@@ -16,6 +16,7 @@ import java.util.OptionalInt;
  * @param autoRebalance {@code auto.leader.rebalance.enable}
  * @param imbalanceCheckIntervalMs {@code leader.imbalance.check.interval.seconds}, in milliseconds
  * @param unsafeFailover {@code regent.failure.unsafe.failover.enable}
+ * @param onlyObserves whether the verdicts of this node's detector are only recorded
  */
 public record NodeSettings(
         int nodeId,
@@ -24,10 +25,31 @@ public record NodeSettings(
         ControllerSettings controller,
         boolean autoRebalance,
         long imbalanceCheckIntervalMs,
-        boolean unsafeFailover) {
+        boolean unsafeFailover,
+        boolean onlyObserves) {
 
     /** The delay between the election and the first preferred leader election, as in Kafka. */
     public static final long FIRST_REBALANCE_MS = 5_000;
+
+    /** A node that acts on its verdicts. */
+    public NodeSettings(
+            int nodeId,
+            Candidacy candidacy,
+            boolean controllerOnly,
+            ControllerSettings controller,
+            boolean autoRebalance,
+            long imbalanceCheckIntervalMs,
+            boolean unsafeFailover) {
+        this(
+                nodeId,
+                candidacy,
+                controllerOnly,
+                controller,
+                autoRebalance,
+                imbalanceCheckIntervalMs,
+                unsafeFailover,
+                false);
+    }
 
     public Controller newController(Term term) {
         OptionalInt unregistered = controllerOnly ? OptionalInt.of(nodeId) : OptionalInt.empty();

@@ -16,12 +16,18 @@ public final class TermHistory {
     public static final int KEPT = 50;
 
     private final long wallClockOffsetMs;
+    private final Sightings sightings = new Sightings();
     private volatile List<PastTerm> terms = List.of();
     private volatile List<NoticedDeath> deaths = List.of();
 
     /** @param wallClockOffsetMs the wall-clock time minus the time of the loop's timers */
     public TermHistory(long wallClockOffsetMs) {
         this.wallClockOffsetMs = wallClockOffsetMs;
+    }
+
+    /** What is still to be added to the lasting record of incidents. */
+    public Sightings sightings() {
+        return sightings;
     }
 
     /** The terms of this node, oldest first. */
@@ -35,6 +41,7 @@ public final class TermHistory {
     }
 
     public void elected(int epoch, long nowMs, long tookMs) {
+        sightings.elected(epoch, nowMs);
         terms = with(terms, new PastTerm(epoch, wallClockOffsetMs + nowMs, Map.of("elected", tookMs)));
     }
 

@@ -19,6 +19,9 @@ public interface TermObserver {
      */
     void worked(long nanos, boolean more);
 
+    /** Announcements are being passed to the brokers. */
+    void announcing();
+
     /** The decision and all earlier ones are durable, and their announcements are on their way to the brokers. */
     void durable(Decision decision, int commits);
 }

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
@@ -50,6 +51,7 @@ public final class SilenceReporter {
      */
     private long writtenInSession;
 
+    private volatile boolean onlyObserves;
     private boolean working;
     private boolean failureLogged;
 
@@ -70,6 +72,11 @@ public final class SilenceReporter {
         return new SilenceReports(byWitness);
     }
 
+    /** Marks this node's reports as an observer's. Any thread, before the first report. */
+    public void onlyObserve() {
+        onlyObserves = true;
+    }
+
     /** Reports exactly these nodes as silent from now on. */
     public void report(Collection<PeerWatch.Silent> silent) {
         Set<String> paths = new HashSet<>();
@@ -79,7 +86,7 @@ public final class SilenceReporter {
             silent.forEach(node -> hangs.put(node.brokerId(), node.hangs()));
             paths.add(SilenceZnodes.path(new SilenceZnodes.Report(nodeId, hangs)));
         }
-        wanted = paths;
+        wanted = onlyObserves ? paths.stream().map(SilenceZnodes::ofObserver).collect(Collectors.toSet()) : paths;
         adjust();
     }
 
@@ -87,8 +94,9 @@ public final class SilenceReporter {
     public void observed(Collection<String> children) {
         Set<String> own = new HashSet<>();
         for (String child : children) {
-            boolean isOwn = SilenceZnodes.witness(child).orElse(-1) == nodeId
-                    || SilenceZnodes.report(child)
+            String name = SilenceZnodes.asWitness(child);
+            boolean isOwn = SilenceZnodes.witness(name).orElse(-1) == nodeId
+                    || SilenceZnodes.report(name)
                             .filter(report -> report.witness() == nodeId)
                             .isPresent();
             if (isOwn) {

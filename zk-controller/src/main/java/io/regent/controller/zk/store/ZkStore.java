@@ -10,6 +10,7 @@ import io.regent.controller.election.znode.ControllerListing;
 import io.regent.controller.election.znode.OwnControllerZnode;
 import io.regent.controller.loop.port.CoordinationStore;
 import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.loop.port.SilenceReports;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.controller.zk.cache.TopicCache;
@@ -24,6 +25,7 @@ import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
+import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.metadata.znode.TopicZnode;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.Retry;
@@ -322,9 +324,16 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         });
     }
 
+    /** As {@link SilenceReporter#onlyObserve}. */
+    public void onlyObserve() {
+        silence.onlyObserve();
+    }
+
     private void silenceObserved(List<String> children) {
         silence.observed(children);
-        report(new StoreEvent.SilenceObserved(SilenceReporter.reports(children)));
+        SilenceReports reports = SilenceReporter.reports(children);
+        List<String> all = children.stream().map(SilenceZnodes::asWitness).toList();
+        report(new StoreEvent.SilenceObserved(reports, all.equals(children) ? reports : SilenceReporter.reports(all)));
     }
 
     /** These removals, preceded by a check that the controller epoch has not changed. */

@@ -89,6 +89,18 @@ class SilenceReporterTest {
     }
 
     @Test
+    void anObserverHasNoVoteAmongTheWitnesses() throws Exception {
+        Witness one = new Witness(zk.session("1"), 1);
+        one.reporter.onlyObserve();
+        one.report(BROKER_2);
+        await().until(() -> zk.exists(SilenceZnodes.PARENT + "/observer-v2-1-2"));
+        assertThat(reports()).isEqualTo(SilenceReports.NONE);
+
+        one.report();
+        await().until(() -> zk.admin.getChildren(SilenceZnodes.PARENT, false).equals(List.of("observer-1")));
+    }
+
+    @Test
     void reportsAreMadeAgainInANewSession() throws Exception {
         ZooKeeperSession session = zk.session("1");
         new Witness(session, 1).report(BROKER_2);

@@ -126,17 +126,22 @@ public final class RoundHtml {
         addBrokers(chart, round);
         chart.lane("any partition", writes(merged(gaps(round))), Numbers.ms(round.longestGapMs()));
         List<Html> steps = round.moments().stream()
-                .map(moment -> tag(
-                        "tr",
-                        tag("td.n", Numbers.ms(moment.afterMs())),
-                        tag("th", moment.stage().label()).with("scope", "row"),
-                        tag("td", moment.text())))
+                .map(moment -> step(moment.afterMs(), moment.stage().label(), moment.text()))
                 .toList();
         return List.of(
                 tag("h3", "From the fault to the end of the round"),
                 chart.html(),
                 tag("h3", "Step by step"),
                 tag("table.steps", steps));
+    }
+
+    static Html step(long afterMs, String stage, String text) {
+        return tag("tr", tag("td.n", Numbers.ms(afterMs)), tag("th", stage).with("scope", "row"), tag("td", text));
+    }
+
+    /** A chart that extends somewhat beyond this time. */
+    static LaneChart chartUntil(long ms) {
+        return new LaneChart(Math.max(SHORTEST_AXIS_MS, AXIS_FACTOR * ms));
     }
 
     /** A chart that has room for these moments, and for the longest gap. */

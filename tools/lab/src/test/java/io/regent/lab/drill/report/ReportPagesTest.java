@@ -9,6 +9,10 @@ import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.report.AuditFigure;
 import io.regent.lab.report.Invocation;
 import io.regent.lab.report.ReportFiles;
+import io.regent.metadata.Incident;
+import io.regent.metadata.Incident.Stage;
+import io.regent.metadata.Incident.Step;
+import io.regent.metadata.IncidentLog;
 import io.regent.testing.Browser;
 import java.io.File;
 import java.io.IOException;
@@ -56,6 +60,15 @@ class ReportPagesTest {
                 new FailoverResult(MARKUP, SampleDrills.drill("a", 0, SampleDrills.kill(247, 2))),
                 new FailoverResult("KRaft", SampleDrills.drill("b", 0, SampleDrills.kill(11_249, 2))));
         files("failover").write(FailoverReport.of(results), invocation);
+        Incident incident = IncidentLog.EMPTY
+                .with(List.of(
+                        new Step(0, Stage.VERDICT, 2, 1, 0, MARKUP),
+                        new Step(60, Stage.LEADERS_MOVED, 1, 2, 4, ""),
+                        new Step(90, Stage.ANNOUNCED, 1, 2),
+                        new Step(5_000, Stage.IN_SYNC, 1, 2)))
+                .incidents()
+                .getFirst();
+        files("incident").write(IncidentReport.of(incident), invocation);
         SampleComparison.write(MARKUP, files("compare"), invocation);
     }
 
@@ -116,7 +129,7 @@ class ReportPagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"drill, #figures", "failover, #verdict", "compare, #metadata"})
+    @CsvSource({"drill, #figures", "failover, #verdict", "compare, #metadata", "incident, #story"})
     void namesLikeMarkupAreTextAndTheWholeJsonIsThere(String name, String place) throws IOException {
         JsonNode json = open(name);
         unfold();

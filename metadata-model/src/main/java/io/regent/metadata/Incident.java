@@ -1,0 +1,238 @@
+package io.regent.metadata;
+
+import com.google.common.math.IntMath;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the controllers saw from a fault or a controlled stop until the ISRs were whole again. Immutable.
+ *
+ * @param steps in the order of time; never empty
+ * @param partitions the partitions of each stage, including those of omitted steps: the highest number for
+ *     {@link Stage#WAITING}, and otherwise the sum
+ * @param omitted how many steps were dropped to keep the incident small
+ */
+public record Incident(int number, List<Step> steps, Map<Stage, Integer> partitions, int omitted) {
+    public static final int MAX_STEPS = 150;
+
+    /** So many steps at either end are never omitted. */
+    private static final int KEPT_AT_ENDS = 15;
+
+    /** A new process may respond for this long before its registration is seen. */
+    private static final long REGISTRATION_LAG_MS = 2_000;
+
+    /** The names are stored, and scripts read them. */
+    public enum Stage {
+        /** A node has begun a controlled shutdown. */
+        STOPPING,
+        STOPPED,
+        /** A detector has declared a node dead, and the controller acts on that. */
+        VERDICT,
+        /** The same, but the detector only observes. */
+        WOULD_ACT,
+        /** A verdict that moves no leader in any mode, since the broker may be serving behind a cut. */
+        UNREACHABLE,
+        /** The process that was declared dead responds. */
+        RESPONDS,
+        SESSION_ENDED,
+        REPLICAS_FAILED,
+        REGISTERED,
+        /** A broker has registered, and did not start from a clean shutdown. */
+        UNCLEAN_START,
+        ELECTED,
+        LOADED,
+        DECIDED,
+        LEADERS_MOVED,
+        ISRS_SHRUNK,
+        /** Partitions keep a node in their ISRs that has a verdict against it. */
+        WAITING,
+        LEADERLESS,
+        LOGS_COMPARED,
+        UNCLEAN_ELECTION,
+        ANNOUNCED,
+        /** The end of an incident. */
+        IN_SYNC;
+
+        public boolean isVerdict() {
+            return this == VERDICT || this == WOULD_ACT || this == UNREACHABLE;
+        }
+
+        public boolean isFault() {
+            return isVerdict() || this == SESSION_ENDED || this == REPLICAS_FAILED || this == UNCLEAN_START;
+        }
+
+        /** Whether the stage says what became of a node. The others are the work of a controller. */
+        public boolean isOfNode() {
+            return compareTo(ELECTED) < 0;
+        }
+    }
+
+    public enum Kind {
+        FAILURE,
+        /** All verdicts proved wrong, and nothing followed from them. */
+        FALSE_ALARM,
+        CONTROLLED_RESTART,
+        CONTROLLER_CHANGE
+    }
+
+    /**
+     * @param atMs since 1970, on the clock of the node that saw it
+     * @param node the affected node if {@link Stage#isOfNode}, and otherwise the controller
+     * @param epoch that node's broker epoch, or the controller epoch
+     * @param detail the evidence of a verdict, or the partition of an election; may be empty
+     */
+    public record Step(long atMs, Stage stage, int node, long epoch, int partitions, String detail) {
+        /** Room for the longest name of a topic. */
+        private static final int MAX_DETAIL = 300;
+
+        public Step {
+            detail = detail.substring(0, Math.min(detail.length(), MAX_DETAIL));
+        }
+
+        public Step(long atMs, Stage stage, int node, long epoch) {
+            this(atMs, stage, node, epoch, 0, "");
+        }
+    }
+
+    public Incident {
+        steps = List.copyOf(steps);
+        partitions = Map.copyOf(partitions);
+    }
+
+    static Incident of(int number, Step first) {
+        return new Incident(number, List.of(), Map.of(), 0).with(first);
+    }
+
+    Incident with(Step step) {
+        List<Step> next = new ArrayList<>(steps);
+        if (step.stage() == Stage.UNCLEAN_START) {
+            next.removeIf(each -> each.stage() == Stage.RESPONDS
+                    && each.node() == step.node()
+                    && step.atMs() - each.atMs() < REGISTRATION_LAG_MS);
+        }
+        next.add(step);
+        next.sort(Comparator.comparingLong(Step::atMs));
+        boolean isFull = next.size() > MAX_STEPS;
+        if (isFull) {
+            next.remove(mostRepeated(next));
+        }
+        Map<Stage, Integer> sums = new HashMap<>(partitions);
+        if (step.partitions() > 0) {
+            sums.merge(
+                    step.stage(), step.partitions(), step.stage() == Stage.WAITING ? Math::max : IntMath::saturatedAdd);
+        }
+        return new Incident(number, next, sums, omitted + (isFull ? 1 : 0));
+    }
+
+    /** The steps of a flapping broker go first, so that they hide no other fault. */
+    private static Step mostRepeated(List<Step> all) {
+        Map<List<?>, List<Step>> alike = new LinkedHashMap<>();
+        all.subList(KEPT_AT_ENDS, all.size() - KEPT_AT_ENDS)
+                .forEach(step -> alike.computeIfAbsent(List.of(step.stage(), step.node()), key -> new ArrayList<>())
+                        .add(step));
+        return Collections.max(
+                        alike.values(),
+                        Comparator.<List<Step>>comparingInt(List::size)
+                                .thenComparing(each -> !each.getFirst().stage().isFault()))
+                .getFirst();
+    }
+
+    public long beganMs() {
+        return steps.getFirst().atMs();
+    }
+
+    public long lastMs() {
+        return steps.getLast().atMs();
+    }
+
+    public boolean hasEnded() {
+        return steps.getLast().stage() == Stage.IN_SYNC || kind() == Kind.FALSE_ALARM;
+    }
+
+    public Kind kind() {
+        List<Step> faults =
+                steps.stream().filter(step -> step.stage().isFault()).toList();
+        if (!faults.stream().allMatch(fault -> fault.stage() != Stage.VERDICT && provedWrong(fault))) {
+            return Kind.FAILURE;
+        }
+        if (first(Stage.STOPPING).isPresent()) {
+            return Kind.CONTROLLED_RESTART;
+        }
+        return first(Stage.ELECTED).isPresent() ? Kind.CONTROLLER_CHANGE : Kind.FALSE_ALARM;
+    }
+
+    /** The first fault of a failure, or else the first step. */
+    public Step cause() {
+        return steps.stream()
+                .filter(step -> step.stage().isFault())
+                .findFirst()
+                .filter(fault -> kind() == Kind.FAILURE)
+                .orElse(steps.getFirst());
+    }
+
+    /** The nodes that failed or stopped, in that order. */
+    public List<Integer> nodes() {
+        return steps.stream()
+                .filter(step -> step.stage().isOfNode())
+                .map(Step::node)
+                .distinct()
+                .toList();
+    }
+
+    public int partitions(Stage stage) {
+        return partitions.getOrDefault(stage, 0);
+    }
+
+    public Optional<Step> first(Stage stage) {
+        return steps.stream().filter(step -> step.stage() == stage).findFirst();
+    }
+
+    public boolean hasWrongVerdict() {
+        return steps.stream().anyMatch(this::provedWrong);
+    }
+
+    private boolean provedWrong(Step step) {
+        return step.stage().isVerdict()
+                && outcome(step).filter(next -> next.stage() == Stage.RESPONDS).isPresent();
+    }
+
+    /** What became of a node after this verdict. */
+    public Optional<Step> outcome(Step verdict) {
+        return after(verdict)
+                .filter(step -> step.node() == verdict.node()
+                        && step.stage().isOfNode()
+                        && !step.stage().isVerdict())
+                .findFirst();
+    }
+
+    private Stream<Step> after(Step step) {
+        return steps.stream().skip(steps.indexOf(step) + 1L);
+    }
+
+    /** The time from the beginning until all live brokers had acknowledged the first new leaders. */
+    public Optional<Long> failoverMs() {
+        return first(Stage.LEADERS_MOVED)
+                .flatMap(moved -> after(moved)
+                        .filter(step -> step.stage() == Stage.ANNOUNCED)
+                        .findFirst())
+                .map(announced -> announced.atMs() - beganMs());
+    }
+
+    /** The longest time by which a verdict that was only observed preceded the end of the node's session. */
+    public Optional<Long> savedMs() {
+        return steps.stream()
+                .filter(step -> step.stage() == Stage.WOULD_ACT)
+                .flatMap(verdict -> outcome(verdict)
+                        .filter(end -> end.stage() == Stage.SESSION_ENDED)
+                        .map(end -> end.atMs() - verdict.atMs())
+                        .stream())
+                .max(Long::compare);
+    }
+}

@@ -1,0 +1,117 @@
+package io.regent.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.metadata.Incident.Kind;
+import io.regent.metadata.Incident.Stage;
+import io.regent.metadata.Incident.Step;
+import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.IncidentsZnode;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class IncidentLogTest {
+    private IncidentLog log = IncidentLog.EMPTY;
+    private long nowMs;
+
+    /** Two seconds apart. */
+    private void add(int node, long epoch, Stage... stages) {
+        for (Stage stage : stages) {
+            nowMs += 2_000;
+            log = log.with(List.of(new Step(nowMs, stage, node, epoch, stage == Stage.LEADERS_MOVED ? 3 : 0, "")));
+        }
+    }
+
+    private Incident only() {
+        assertThat(log.incidents()).hasSize(1);
+        return log.incidents().getFirst();
+    }
+
+    @Test
+    void overlappingFaultsAreOneIncidentThatOnlyTheNewestControllerEnds() {
+        add(2, 20, Stage.VERDICT);
+        add(1, 10, Stage.SESSION_ENDED);
+        add(3, 6, Stage.ELECTED);
+        add(1, 5, Stage.IN_SYNC);
+        assertThat(only().hasEnded()).isFalse();
+        nowMs = 0;
+        add(3, 6, Stage.IN_SYNC);
+        assertThat(only().hasEnded()).as("even with a clock that is behind").isTrue();
+        assertThat(only().nodes()).containsExactly(2, 1);
+    }
+
+    @Test
+    void stepsThatAreRepeatedOrSeenByAnotherNodeChangeNothing() {
+        add(2, 20, Stage.VERDICT, Stage.RESPONDS, Stage.SESSION_ENDED);
+        add(1, 5, Stage.LEADERS_MOVED);
+        IncidentLog before = log;
+        assertThat(log.with(only().steps())).isEqualTo(before);
+        nowMs = 30;
+        add(2, 20, Stage.VERDICT, Stage.RESPONDS, Stage.SESSION_ENDED);
+        assertThat(log).isEqualTo(before);
+    }
+
+    @Test
+    void aRollingRestartIsOneIncidentAndNoFailure() {
+        for (int node = 1; node <= 3; node++) {
+            add(node, 10, Stage.STOPPING, Stage.VERDICT, Stage.SESSION_ENDED);
+            add(node, 11, Stage.REGISTERED, Stage.IN_SYNC);
+        }
+        assertThat(only().kind()).isEqualTo(Kind.CONTROLLED_RESTART);
+        add(1, 11, Stage.VERDICT);
+        assertThat(log.incidents()).extracting(Incident::kind).containsExactly(Kind.CONTROLLED_RESTART, Kind.FAILURE);
+    }
+
+    @Test
+    void aNewProcessThatRespondsBeforeItsRegistrationIsSeenProvesNoVerdictWrong() {
+        add(2, 20, Stage.VERDICT, Stage.RESPONDS);
+        assertThat(only().hasWrongVerdict()).isTrue();
+        log = log.with(List.of(new Step(nowMs + 5, Stage.UNCLEAN_START, 2, 21)));
+        assertThat(only().hasWrongVerdict()).isFalse();
+    }
+
+    @Test
+    void aBrokerThatStaysAwayDoesNotMergeAllLaterFaults() {
+        add(2, 20, Stage.SESSION_ENDED);
+        nowMs += IncidentLog.QUIET_MS;
+        add(3, 30, Stage.SESSION_ENDED, Stage.IN_SYNC);
+        assertThat(log.incidents()).hasSize(2).allMatch(Incident::hasEnded);
+    }
+
+    @Test
+    void aFlappingBrokerPushesOutOnlyItsOwnIncidents() {
+        add(1, 10, Stage.SESSION_ENDED, Stage.IN_SYNC);
+        IntStream.range(0, 99).forEach(round -> add(2, 20, Stage.VERDICT, Stage.RESPONDS, Stage.IN_SYNC));
+        assertThat(log.incidents())
+                .hasSize(IncidentLog.MAX_INCIDENTS)
+                .extracting(Incident::number)
+                .startsWith(1, 52)
+                .endsWith(100);
+    }
+
+    @Test
+    void aLongIncidentKeepsItsTotalsAndTheFaultsOfOtherBrokers() {
+        for (int round = 0; round < 100; round++) {
+            add(round == 20 ? 3 : 2, 20, Stage.VERDICT, Stage.LEADERS_MOVED, Stage.RESPONDS);
+        }
+        assertThat(only().steps()).hasSize(Incident.MAX_STEPS);
+        assertThat(only().omitted()).isEqualTo(300 - Incident.MAX_STEPS);
+        assertThat(only().nodes()).containsExactly(2, 3);
+        assertThat(only().partitions(Stage.LEADERS_MOVED)).isEqualTo(300);
+    }
+
+    @Test
+    void theLargestLogFitsIntoItsZnodeAndIsReadBack() throws BadZnodeException {
+        for (int node = 0; node < 13; node++) {
+            add(node, 1, Stage.SESSION_ENDED);
+            log = log.with(IntStream.range(0, 98)
+                    .mapToObj(each -> new Step(nowMs + each, Stage.UNCLEAN_ELECTION, 1, 1, 1, "x".repeat(999)))
+                    .toList());
+            add(1, 1, Stage.IN_SYNC);
+        }
+        byte[] data = IncidentsZnode.encode(log);
+        assertThat(data.length).isBetween(300_000, 500_000);
+        assertThat(IncidentsZnode.decode(data)).isEqualTo(log);
+    }
+}

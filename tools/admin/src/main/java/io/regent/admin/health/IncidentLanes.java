@@ -1,0 +1,65 @@
+package io.regent.admin.health;
+
+import io.regent.metadata.Incident;
+import io.regent.metadata.Incident.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The states of the nodes during an incident, for drawings. A node has no state where the record shows none. Pure. */
+public final class IncidentLanes {
+    public enum State {
+        CONTROLLER,
+        DOWN,
+        RETURNING
+    }
+
+    /** @param fromMs since the incident began. The state lasts until {@code toMs}, or beyond the last step */
+    public record Span(State state, long fromMs, OptionalLong toMs) {}
+
+    private IncidentLanes() {}
+
+    public static SortedMap<Integer, List<Span>> of(Incident incident) {
+        SortedMap<Integer, List<Span>> lanes = new TreeMap<>();
+        incident.steps().forEach(step -> lanes.computeIfAbsent(step.node(), node -> spans(incident, node)));
+        return lanes;
+    }
+
+    private static List<Span> spans(Incident incident, int node) {
+        List<Span> spans = new ArrayList<>();
+        Optional<State> state = Optional.empty();
+        for (Step step : incident.steps()) {
+            Optional<State> next = after(step, node, state);
+            long ms = step.atMs() - incident.beganMs();
+            if (!next.equals(state)) {
+                state.ifPresent(
+                        ended -> spans.add(new Span(ended, spans.removeLast().fromMs(), OptionalLong.of(ms))));
+                next.ifPresent(begun -> spans.add(new Span(begun, ms, OptionalLong.empty())));
+            }
+            state = next;
+        }
+        return spans;
+    }
+
+    private static Optional<State> after(Step step, int node, Optional<State> state) {
+        if (step.node() != node) {
+            return switch (step.stage()) {
+                case ELECTED -> state.filter(each -> each != State.CONTROLLER);
+                case IN_SYNC -> state.filter(each -> each != State.RETURNING);
+                default -> state;
+            };
+        }
+        return Optional.of(
+                switch (step.stage()) {
+                    case RESPONDS, REGISTERED, UNCLEAN_START -> State.RETURNING;
+                    case ELECTED -> State.CONTROLLER;
+                    default ->
+                        step.stage().isOfNode() || state.equals(Optional.of(State.DOWN))
+                                ? State.DOWN
+                                : State.CONTROLLER;
+                });
+    }
+}

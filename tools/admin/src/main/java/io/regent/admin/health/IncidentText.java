@@ -1,0 +1,134 @@
+package io.regent.admin.health;
+
+import com.google.common.collect.ImmutableMap;
+import io.regent.admin.common.Units;
+import io.regent.admin.output.Document;
+import io.regent.admin.output.JsonValues;
+import io.regent.metadata.Incident;
+import io.regent.metadata.Incident.Stage;
+import io.regent.metadata.Incident.Step;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** An incident in words and as JSON, for the commands, the report and the live page. Pure. */
+public final class IncidentText {
+    public static final String SCOPE =
+            "Times are the controller's, and count from its first sign of the incident. The fault may be older, and clients may have waited longer.";
+
+    private IncidentText() {}
+
+    /** To the millisecond below a second, and to a tenth of a second below a minute. */
+    public static String duration(long ms) {
+        if (ms < 1_000) {
+            return ms + " ms";
+        }
+        return ms < 60_000 ? String.format(Locale.ROOT, "%.1f s", ms / 1e3) : Units.duration(Duration.ofMillis(ms));
+    }
+
+    public static String began(Incident incident) {
+        return Instant.ofEpochSecond(incident.beganMs() / 1_000).toString();
+    }
+
+    public static String label(Enum<?> constant) {
+        return JsonValues.word(constant).replace('-', ' ').replace("isrs", "ISRs");
+    }
+
+    public static String title(Incident incident) {
+        return "Incident " + incident.number() + ": " + label(incident.kind());
+    }
+
+    /** Why it began, and how its verdict turned out. */
+    public static String summary(Incident incident) {
+        return text(incident.cause())
+                + (incident.hasWrongVerdict() ? "; a verdict proved wrong" : "")
+                + incident.savedMs()
+                        .map(ms -> "; Regent would have acted " + duration(ms) + " sooner")
+                        .orElse("");
+    }
+
+    /** Its durations, and its numbers of partitions. */
+    public static List<String> facts(Incident incident) {
+        List<String> facts = new ArrayList<>();
+        incident.failoverMs().ifPresent(ms -> facts.add("new leaders after " + duration(ms)));
+        facts.add(
+                incident.hasEnded()
+                        ? "over after " + duration(incident.lastMs() - incident.beganMs())
+                        : "not over yet");
+        facts.add("partitions: " + Units.number(incident.partitions(Stage.LEADERS_MOVED)) + " moved, "
+                + Units.number(incident.partitions(Stage.WAITING)) + " waited, "
+                + Units.number(incident.partitions(Stage.LEADERLESS)) + " had no leader");
+        ImmutableMap.of(
+                        "unclean election",
+                        incident.partitions(Stage.UNCLEAN_ELECTION),
+                        "log comparison",
+                        incident.partitions(Stage.LOGS_COMPARED),
+                        "omitted step",
+                        incident.omitted())
+                .forEach((noun, count) -> {
+                    if (count > 0) {
+                        facts.add(Units.count(count, noun));
+                    }
+                });
+        return facts;
+    }
+
+    public static String text(Step step) {
+        String node = "node " + step.node();
+        String partitions = Units.count(step.partitions(), "partition");
+        String elected = step.detail().isEmpty() ? Units.count(step.partitions(), "more partition") : step.detail();
+        return switch (step.stage()) {
+            case STOPPING -> node + " begins a controlled shutdown";
+            case STOPPED -> node + " has stopped";
+            case VERDICT -> node + " is declared dead: " + step.detail();
+            case WOULD_ACT -> node + " would be declared dead: " + step.detail();
+            case UNREACHABLE -> node + " keeps its leaders, since it may still serve clients: " + step.detail();
+            case RESPONDS -> node + " responds again, without a restart";
+            case SESSION_ENDED -> node + " has lost its ZooKeeper session, or a new process has taken its place";
+            case REPLICAS_FAILED -> node + " cannot serve " + partitions + ", as after a failed disk";
+            case REGISTERED -> node + " has registered again";
+            case UNCLEAN_START -> node + " is back after an unclean shutdown";
+            case ELECTED -> node + " is the controller, with epoch " + step.epoch();
+            case LOADED -> "the controller has read the cluster";
+            case DECIDED -> "the controller has chosen leaders and ISRs";
+            case LEADERS_MOVED -> "ZooKeeper has a new leader for " + partitions;
+            case ISRS_SHRUNK -> "a follower has left the ISR of " + partitions;
+            case WAITING -> "an unresponsive broker stays in the ISR of " + partitions;
+            case LEADERLESS -> "no replica can lead " + partitions;
+            case LOGS_COMPARED -> "after a comparison of logs: " + elected;
+            case UNCLEAN_ELECTION -> "records may be lost: " + elected;
+            case ANNOUNCED -> "all live brokers have acknowledged";
+            case IN_SYNC -> "all ISRs are whole";
+        };
+    }
+
+    public static Document document(Incident incident) {
+        return Document.of("number", incident.number())
+                .with("kind", JsonValues.word(incident.kind()))
+                .with("began", incident.beganMs())
+                .with("ended", incident.hasEnded() ? incident.lastMs() : null)
+                .with("nodes", incident.nodes())
+                .with("summary", summary(incident))
+                .with("failoverMs", incident.failoverMs())
+                .with("savedMs", incident.savedMs())
+                .with("wrongVerdict", incident.hasWrongVerdict())
+                .with(
+                        "partitions",
+                        Document.of("moved", incident.partitions(Stage.LEADERS_MOVED))
+                                .with("waited", incident.partitions(Stage.WAITING))
+                                .with("leaderless", incident.partitions(Stage.LEADERLESS))
+                                .with("unclean", incident.partitions(Stage.UNCLEAN_ELECTION))
+                                .with("compared", incident.partitions(Stage.LOGS_COMPARED)))
+                .with("omittedSteps", incident.omitted())
+                .with(
+                        "steps",
+                        incident.steps().stream()
+                                .map(step -> Document.of("at", step.atMs())
+                                        .with("stage", JsonValues.word(step.stage()))
+                                        .with("node", step.node())
+                                        .with("text", text(step)))
+                                .toList());
+    }
+}

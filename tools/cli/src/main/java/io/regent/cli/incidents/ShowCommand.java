@@ -1,0 +1,71 @@
+package io.regent.cli.incidents;
+
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Shell;
+import io.regent.admin.common.Units;
+import io.regent.admin.health.IncidentText;
+import io.regent.admin.output.TextTable;
+import io.regent.cli.client.ClientOptions;
+import io.regent.metadata.Incident;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** {@code regent incidents show}. */
+@Command(name = "show", description = "Show each stage of an incident with its time.")
+final class ShowCommand implements Runnable {
+    @Parameters(paramLabel = "NUMBER", description = "The incident, as \"regent incidents\" lists it.")
+    private int number;
+
+    @Option(names = "--html", paramLabel = "FILE", description = "Also write the report as a self-contained HTML page.")
+    private Path html;
+
+    @Mixin
+    private ClientOptions access;
+
+    @ParentCommand
+    private IncidentsCommand parent;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        Incident incident = IncidentsCommand.read(access)
+                .find(number)
+                .orElseThrow(
+                        () -> new CommandFailure("there is no incident " + number + "; list those that are kept with: "
+                                + Shell.regent("incidents" + ClientOptions.asTyped(spec))));
+        if (html != null) {
+            parent.providers().stream()
+                    .findFirst()
+                    .orElseThrow(() ->
+                            new CommandFailure("--html needs the jar of the drills, which this installation lacks"))
+                    .writeReport(
+                            incident,
+                            html,
+                            spec.root().commandLine().getParseResult().originalArgs());
+        }
+        TextTable table = new TextTable("AFTER", "STAGE", "WHAT");
+        incident.steps()
+                .forEach(step -> table.row(
+                        Units.number(step.atMs() - incident.beganMs()) + " ms",
+                        IncidentText.label(step.stage()),
+                        IncidentText.text(step)));
+        List<String> lines = new ArrayList<>(List.of(
+                IncidentText.title(incident) + ", " + IncidentText.began(incident),
+                "  " + IncidentText.summary(incident),
+                "  " + String.join("; ", IncidentText.facts(incident)),
+                ""));
+        lines.addAll(table.lines());
+        lines.addAll(List.of("", IncidentText.SCOPE));
+        access.output().result(lines, IncidentText.document(incident));
+    }
+}

@@ -1,0 +1,222 @@
+package io.regent.controller.core.incident;
+
+import io.regent.controller.core.decision.Decision;
+import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Incident.Stage;
+import io.regent.metadata.Incident.Step;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * A state machine that turns the sightings of one node into the steps that this node must store. It has no clock and
+ * does no I/O. One thread.
+ *
+ * <p>The steps of the active controller are due at once. A standby holds its steps for a while, and they become due if
+ * it is elected: its predecessor has not stored its own death, and perhaps not what happened just before. Only two
+ * things are due on a standby, since the controller cannot see them: a false alarm about the controller, and the stop
+ * of a controller-only node.
+ */
+public final class IncidentTracker {
+    /** How long a standby holds the steps of a node whose verdict is over. An election takes far less. */
+    private static final long HELD_MS = 120_000;
+
+    private static final int NO_TERM = -1;
+
+    private final int nodeId;
+    private final Map<Integer, BrokerRegistration> nodes = new TreeMap<>();
+
+    /** The verdicts that still stand, by node. */
+    private final Map<Integer, Step> verdicts = new TreeMap<>();
+
+    private final Set<Integer> accusedControllers = new TreeSet<>();
+    private final List<Step> held = new ArrayList<>();
+    private final List<Step> due = new ArrayList<>();
+
+    /** The durable image of this node's term. */
+    private Optional<ClusterImage> image = Optional.empty();
+
+    private int epoch = NO_TERM;
+
+    /**
+     * The epoch of this node's last term. As it begins at 0, the first term of a cluster is no change of controller.
+     */
+    private int lastEpoch;
+
+    private boolean mayBeOpen;
+    private boolean isAnnouncing;
+    private int waiting;
+
+    public IncidentTracker(int nodeId) {
+        this.nodeId = nodeId;
+    }
+
+    /** Returns the steps that are due now. */
+    public List<Step> saw(Sighting sighting, long atMs) {
+        due.clear();
+        held.removeIf(step -> atMs - step.atMs() > HELD_MS && !verdicts.containsValue(step));
+        switch (sighting) {
+            case Sighting.Nodes seen -> nodesSeen(seen.all(), atMs);
+            case Sighting.Verdict verdict -> verdict(verdict, atMs);
+            case Sighting.Responds responds -> responds(responds.node(), atMs);
+            case Sighting.Leaves leaves ->
+                Optional.ofNullable(nodes.get(nodeId))
+                        .ifPresent(own -> due.add(new Step(atMs, Stage.STOPPING, nodeId, own.epoch())));
+            case Sighting.Elected elected -> elected(elected.epoch(), atMs);
+            case Sighting.Loaded loaded -> add(own(atMs, Stage.LOADED));
+            case Sighting.Stored stored -> stored(stored.decision(), atMs - stored.tookMs(), atMs);
+            case Sighting.Changed changed -> image = Optional.of(changed.image());
+            case Sighting.Acknowledged all -> acknowledged(atMs);
+            case Sighting.TermEnded ended -> {
+                epoch = NO_TERM;
+                image = Optional.empty();
+                isAnnouncing = false;
+            }
+        }
+        if (mayBeOpen
+                && !isAnnouncing
+                && verdicts.isEmpty()
+                && image.filter(this::isWhole).isPresent()) {
+            due.add(own(atMs, Stage.IN_SYNC));
+            mayBeOpen = false;
+            waiting = 0;
+        }
+        return List.copyOf(due);
+    }
+
+    private Step own(long atMs, Stage stage) {
+        return new Step(atMs, stage, nodeId, epoch);
+    }
+
+    private void add(Step step) {
+        (epoch == NO_TERM ? held : due).add(step);
+        mayBeOpen = true;
+    }
+
+    private void nodesSeen(List<BrokerRegistration> all, long atMs) {
+        List<BrokerRegistration> before = List.copyOf(nodes.values());
+        nodes.clear();
+        all.forEach(node -> nodes.put(node.id(), node));
+        for (BrokerRegistration old : before) {
+            if (!nodes.containsKey(old.id()) || isOtherProcess(old, nodes.get(old.id()))) {
+                verdicts.remove(old.id());
+                accusedControllers.remove(old.id());
+                add(new Step(atMs, Stage.SESSION_ENDED, old.id(), old.epoch()));
+            }
+        }
+    }
+
+    /** A Regent broker registers again after a wrong verdict, and then its tag says that it has lost nothing. */
+    private static boolean isOtherProcess(BrokerRegistration old, BrokerRegistration now) {
+        return now.epoch() != old.epoch() && (now.tag().isEmpty() || now.hasCrashTag());
+    }
+
+    private void verdict(Sighting.Verdict verdict, long atMs) {
+        int id = verdict.node();
+        boolean isRepeated = verdicts.containsKey(id)
+                && (verdicts.get(id).stage() == verdict.stage()
+                        || verdicts.get(id).stage() == Stage.VERDICT
+                        || verdict.stage() == Stage.UNREACHABLE);
+        if (isRepeated || !nodes.containsKey(id)) {
+            return;
+        }
+        Step step = new Step(atMs, verdict.stage(), id, nodes.get(id).epoch(), 0, verdict.evidence());
+        verdicts.put(id, step);
+        add(step);
+        if (verdict.stage() == Stage.WOULD_ACT && verdict.isController()) {
+            accusedControllers.add(id);
+        }
+        if (verdict.stage() != Stage.VERDICT) {
+            countWaiting(atMs);
+        }
+    }
+
+    private void responds(int id, long atMs) {
+        if (!verdicts.containsKey(id)) {
+            return;
+        }
+        Step verdict = verdicts.remove(id);
+        Step response = new Step(atMs, Stage.RESPONDS, id, verdict.epoch());
+        if (accusedControllers.remove(id) && held.remove(verdict)) {
+            due.addAll(List.of(verdict, response));
+        } else {
+            // The controller has stored the verdict if it mattered, but may die before it stores the response.
+            held.removeIf(step -> step.node() == id && step.stage().isVerdict());
+            add(response);
+        }
+    }
+
+    private void elected(int newEpoch, long atMs) {
+        epoch = newEpoch;
+        due.addAll(held);
+        held.clear();
+        if (newEpoch != lastEpoch + 1) {
+            add(own(atMs, Stage.ELECTED));
+        }
+        lastEpoch = newEpoch;
+        waiting = 0;
+    }
+
+    private void stored(Decision decision, long decidedMs, long atMs) {
+        image = Optional.of(decision.image());
+        DecisionSteps.ofBrokers(decision, decidedMs).forEach(this::add);
+        List<Step> changes = DecisionSteps.ofPartitions(decision, atMs, nodeId, epoch);
+        if (decision.beginsTerm() || !changes.isEmpty()) {
+            add(own(decidedMs, Stage.DECIDED));
+            changes.forEach(this::add);
+            isAnnouncing = !decision.image().brokers().isEmpty();
+        }
+        countWaiting(atMs);
+    }
+
+    private void acknowledged(long atMs) {
+        if (isAnnouncing) {
+            isAnnouncing = false;
+            add(own(atMs, Stage.ANNOUNCED));
+        }
+    }
+
+    private void countWaiting(long atMs) {
+        if (verdicts.isEmpty() || image.isEmpty()) {
+            return;
+        }
+        int count = 0;
+        for (TopicImage topic : image.get().topics()) {
+            for (int number = 0; number < topic.partitionCount(); number++) {
+                count += topic.state(number).isr().stream().anyMatch(verdicts::containsKey) ? 1 : 0;
+            }
+        }
+        if (count > waiting) {
+            waiting = count;
+            add(new Step(atMs, Stage.WAITING, nodeId, epoch, count, ""));
+        }
+    }
+
+    /** The image may not show yet that a session has ended, so its brokers are compared with the registrations. */
+    private boolean isWhole(ClusterImage now) {
+        return now.suspected().isEmpty()
+                && now.shuttingDown().isEmpty()
+                && now.registrations().stream()
+                        .allMatch(broker -> nodes.containsKey(broker.id())
+                                && nodes.get(broker.id()).epoch() == broker.epoch())
+                && now.topics().stream().allMatch(topic -> now.isBeingDeleted(topic.name()) || isInSync(topic));
+    }
+
+    /** Replicas that a reassignment adds do not count. */
+    private static boolean isInSync(TopicImage topic) {
+        return IntStream.range(0, topic.partitionCount()).allMatch(number -> {
+            PartitionState state = topic.state(number);
+            return !state.exists()
+                    || (state.hasLeader()
+                            && state.isr().containsAll(topic.assignment(number).origin()));
+        });
+    }
+}

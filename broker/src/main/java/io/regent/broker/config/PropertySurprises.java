@@ -20,7 +20,9 @@ final class PropertySurprises {
     private static final Pattern MULTI_LINE_KEY =
             Pattern.compile("(?:\\.key|\\.chain|\\.certificates|jaas\\.config|rules)$");
 
-    private static final Pattern QUOTED = Pattern.compile("\"[^\"]*+\"");
+    /** A string of JAAS may hold escaped quotes and backslashes, and the file doubles each backslash once more. */
+    private static final Pattern QUOTED = Pattern.compile("\"(?:\\\\{4}|\\\\{2}\"|[^\"])*+\"");
+
     private static final Pattern COMMENT = Pattern.compile("\\s(?:#|//\\s)");
     private static final Pattern IN_QUOTES = Pattern.compile("([\"']).*\\1", Pattern.DOTALL);
     private static final Pattern HOME = Pattern.compile("(?:^|,|\")\\s*+~[\\w-]*+(?:[/,]|$)");

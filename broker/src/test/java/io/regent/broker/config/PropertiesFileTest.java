@@ -71,6 +71,7 @@ class PropertiesFileTest {
                 "ssl.key.password=#a$b~c$D\"",
                 "ssl.key.password=~/$ecret",
                 "sasl.jaas.config=M required \\\n  username=\"a #b\" \\\n  oauth.client.id=\"c\" \\\n  useKeyTab=true password=\"$x\";",
+                "sasl.jaas.config=M required password=\"a\\\\\" #b\\\\\\\\\" username=\"c #d\";",
                 "sasl.kerberos.principal.to.local.rules=RULE:[1:$1@$0](.*@EXAMPLE\\.COM)s/@.*//,\\\n  DEFAULT",
                 "ssl.principal.mapping.rules=RULE:^CN=([a-z\\-]*),OU=\\\\w+$/$1/L",
                 "super.users=User:CN=a,\\\n  OU=b,\\\n  emailAddress=c",

@@ -2,7 +2,9 @@ package io.regent.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.regent.testing.TcpProxy;
 import io.regent.testing.TestPorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,6 +16,9 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
 import org.apache.curator.test.TestingServer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -133,6 +138,37 @@ class BrokerServerTest {
             own.stop();
             assertThat(CompletableFuture.runAsync(broker::shutdown)).succeedsWithin(Duration.ofSeconds(60));
         }
+    }
+
+    @Test
+    void aBrokerThatStopsDuringAShortOutageOfZooKeeperStillMovesItsLeaders() throws Exception {
+        try (TestingServer own = TestCluster.newZooKeeper(null, TestPorts.next());
+                TcpProxy proxy = new TcpProxy(own.getPort());
+                CuratorFramework znodes = CuratorFrameworkFactory.newClient(own.getConnectString(), new RetryOneTime(100))) {
+            znodes.start();
+            BrokerServer first = cluster.start(1, Map.of("zookeeper.connect", proxy.address(), "zookeeper.session.timeout.ms", "60000"));
+            // No other controller can move the leader afterwards.
+            BrokerServer second = cluster.start(2, Map.of("zookeeper.connect", own.getConnectString(), "zookeeper.session.timeout.ms", "60000", "regent.node.roles", "broker"));
+            try (Admin admin = TestCluster.admin(second)) {
+                admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2))))).all().get(60, TimeUnit.SECONDS);
+            }
+            proxy.closeNewConnections(true);
+            proxy.disconnect();
+            awaitAttemptsToConnect(proxy);
+
+            CompletableFuture<Void> stopped = CompletableFuture.runAsync(first::shutdown);
+            awaitAttemptsToConnect(proxy);
+            proxy.closeNewConnections(false);
+
+            assertThat(stopped).succeedsWithin(Duration.ofSeconds(60));
+            assertThat(znodes.getData().forPath("/brokers/topics/orders/partitions/0/state")).asString().contains("\"leader\":2");
+            second.shutdownWithCluster();
+        }
+    }
+
+    private static void awaitAttemptsToConnect(TcpProxy proxy) {
+        int before = proxy.accepted();
+        await().atMost(Duration.ofSeconds(60)).until(() -> proxy.accepted() >= before + 2);
     }
 
     @Test

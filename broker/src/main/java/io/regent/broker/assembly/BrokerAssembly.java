@@ -287,7 +287,7 @@ public final class BrokerAssembly {
         checkAdvertisedAddress(self, configuration.current(), server);
         startHealing(self, controller);
         startReporters(self, configuration, sensors);
-        Runnable controlledShutdown = () -> handOverLeaders(self, replicas, shutdownChannel);
+        Runnable controlledShutdown = () -> handOverLeaders(self, replicas, shutdownChannel, zooKeeper);
         return new RunningNode(
                 self.id(),
                 self.registrar()::advertised,
@@ -812,10 +812,10 @@ public final class BrokerAssembly {
                 "metrics reporters", new YammerReporters(config, self.cluster().clusterId()));
     }
 
-    private void handOverLeaders(Member self, ReplicaManager replicas, ControllerChannel channel) {
+    private void handOverLeaders(Member self, ReplicaManager replicas, ControllerChannel channel, ZooKeeperReachability zooKeeper) {
         replicas.prepareShutdown();
         new ControlledShutdownRequester(
-                        self.id(), config, self.registrar()::epoch, channel, self.cluster()::isConnected)
+                        self.id(), config, self.registrar()::epoch, channel, zooKeeper::lostSinceMs)
                 .run();
     }
 }

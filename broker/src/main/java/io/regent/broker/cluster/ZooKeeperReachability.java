@@ -40,6 +40,11 @@ public final class ZooKeeperReachability implements ZkSession.Listener, AutoClos
         return lost.isPresent() ? lost : stalledSinceMs.get();
     }
 
+    /** As {@link #unreachableSinceMs}, but empty while the connection lasts, however slow it is. */
+    public OptionalLong lostSinceMs() {
+        return lostMs;
+    }
+
     @Override
     public void began(ZkHandle handle) {
         lostMs = OptionalLong.empty();

@@ -2,13 +2,14 @@ package io.regent.broker.cluster.controller;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.client.ControllerChannel;
+import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.message.ControlledShutdownRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -44,25 +45,26 @@ public final class ControlledShutdownRequester {
     private final BrokerConfig config;
     private final LongSupplier brokerEpoch;
     private final ControllerChannel channel;
-    private final BooleanSupplier zookeeperConnected;
+    private final Supplier<OptionalLong> zooKeeperLostMs;
 
+    /** @param zooKeeperLostMs when ZooKeeper became unreachable, in milliseconds since 1970; empty while connected */
     public ControlledShutdownRequester(
             int brokerId,
             BrokerConfig config,
             LongSupplier brokerEpoch,
             ControllerChannel channel,
-            BooleanSupplier zookeeperConnected) {
+            Supplier<OptionalLong> zooKeeperLostMs) {
         this.brokerId = brokerId;
         this.config = config;
         this.brokerEpoch = brokerEpoch;
         this.channel = channel;
-        this.zookeeperConnected = zookeeperConnected;
+        this.zooKeeperLostMs = zooKeeperLostMs;
     }
 
     public void run() {
         int attempts = config.controlledShutdownMaxRetries();
         for (int left = attempts; left > 0; left--) {
-            if (!zookeeperConnected.getAsBoolean()) {
+            if (!mayReachZooKeeper()) {
                 LOG.warn("Skipping the controlled shutdown: ZooKeeper is unreachable, so no leader can be moved");
                 return;
             }
@@ -70,11 +72,20 @@ public final class ControlledShutdownRequester {
                 pause(HANDOVER_MS);
                 return;
             }
-            if (left > 1 && zookeeperConnected.getAsBoolean() && !pause(config.controlledShutdownRetryBackoffMs())) {
+            if (left > 1 && mayReachZooKeeper() && !pause(config.controlledShutdownRetryBackoffMs())) {
                 return;
             }
         }
         LOG.warn("Controlled shutdown did not move all leaders in {} attempts; shutting down anyway", attempts);
+    }
+
+    /**
+     * A ZooKeeper server often stops at the same moment as a broker, as when their host shuts down. A third of the
+     * session timeout covers the election and the new connection that follow.
+     */
+    private boolean mayReachZooKeeper() {
+        long nowMs = System.currentTimeMillis();
+        return nowMs - zooKeeperLostMs.get().orElse(nowMs) <= config.zookeeperSessionTimeoutMs() / 3;
     }
 
     private boolean attempt() {
@@ -83,7 +94,7 @@ public final class ControlledShutdownRequester {
                 ApiKeys.CONTROLLED_SHUTDOWN.latestVersion());
         try {
             ControlledShutdownResponse response = (ControlledShutdownResponse)
-                    whileConnected(channel.send(request, ATTEMPT_TIMEOUT_MS)).responseBody();
+                    awaitResponse(channel.send(request, ATTEMPT_TIMEOUT_MS)).responseBody();
             int remaining = response.data().remainingPartitions().size();
             if (response.error() == Errors.NONE && remaining == 0) {
                 LOG.info("The controller has moved all leaders away");
@@ -106,11 +117,11 @@ public final class ControlledShutdownRequester {
     /**
      * Waits for the response.
      *
-     * @throws CancellationException when the connection to ZooKeeper is lost first
+     * @throws CancellationException if ZooKeeper stays unreachable
      */
-    private ClientResponse whileConnected(CompletableFuture<ClientResponse> response)
+    private ClientResponse awaitResponse(CompletableFuture<ClientResponse> response)
             throws ExecutionException, InterruptedException {
-        while (zookeeperConnected.getAsBoolean()) {
+        while (mayReachZooKeeper()) {
             try {
                 return response.get(CONNECTION_CHECK_MS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {

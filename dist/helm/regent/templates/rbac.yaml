@@ -1,10 +1,11 @@
-{{- if .Values.racks.enabled }}
-{{- $account := print (include "regent.fullname" .) "-racks" }}
-{{- $role := omit (include "regent.metadata" (list . (print $account "." .Release.Namespace)) | fromYaml) "namespace" }}
+{{- /* The account exists without racks too: a StatefulSet keeps naming an account that an upgrade has removed. */}}
+{{- $account := include "regent.fullname" . }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   {{- include "regent.metadata" (list . $account) | nindent 2 }}
+{{- if .Values.racks.enabled }}
+{{- $role := omit (include "regent.metadata" (list . (print $account "." .Release.Namespace)) | fromYaml) "namespace" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -38,8 +38,8 @@ spec:
             exec: {command: [/opt/regent/health, in-sync]}
             periodSeconds: 3
             timeoutSeconds: 5
+      serviceAccountName: {{ include "regent.fullname" $ }}
       {{- if and $isNode $.Values.racks.enabled }}
-      serviceAccountName: {{ include "regent.fullname" $ }}-racks
       initContainers:
         - name: find-rack
           {{- include "regent.container" $ | nindent 10 }}

@@ -32,6 +32,8 @@ spec:
         - name: {{ $role }}
           image: {{ $.Values.image }}
           volumeMounts: [{name: data, mountPath: /data}, {name: jars, mountPath: /jars, readOnly: true}]
+          # Without a request, starting pods of the chart would starve these on a busy node.
+          resources: {requests: {cpu: 250m}}
           readinessProbe: {tcpSocket: {port: {{ $port }}}, periodSeconds: 2}
           command: [bash, -ec]
           args:

@@ -144,13 +144,25 @@ class BrokerServerTest {
     void aBrokerThatStopsDuringAShortOutageOfZooKeeperStillMovesItsLeaders() throws Exception {
         try (TestingServer own = TestCluster.newZooKeeper(null, TestPorts.next());
                 TcpProxy proxy = new TcpProxy(own.getPort());
-                CuratorFramework znodes = CuratorFrameworkFactory.newClient(own.getConnectString(), new RetryOneTime(100))) {
+                CuratorFramework znodes =
+                        CuratorFrameworkFactory.newClient(own.getConnectString(), new RetryOneTime(100))) {
             znodes.start();
-            BrokerServer first = cluster.start(1, Map.of("zookeeper.connect", proxy.address(), "zookeeper.session.timeout.ms", "60000"));
+            BrokerServer first = cluster.start(
+                    1, Map.of("zookeeper.connect", proxy.address(), "zookeeper.session.timeout.ms", "60000"));
             // No other controller can move the leader afterwards.
-            BrokerServer second = cluster.start(2, Map.of("zookeeper.connect", own.getConnectString(), "zookeeper.session.timeout.ms", "60000", "regent.node.roles", "broker"));
+            BrokerServer second = cluster.start(
+                    2,
+                    Map.of(
+                            "zookeeper.connect",
+                            own.getConnectString(),
+                            "zookeeper.session.timeout.ms",
+                            "60000",
+                            "regent.node.roles",
+                            "broker"));
             try (Admin admin = TestCluster.admin(second)) {
-                admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2))))).all().get(60, TimeUnit.SECONDS);
+                admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2)))))
+                        .all()
+                        .get(60, TimeUnit.SECONDS);
             }
             proxy.closeNewConnections(true);
             proxy.disconnect();
@@ -161,7 +173,9 @@ class BrokerServerTest {
             proxy.closeNewConnections(false);
 
             assertThat(stopped).succeedsWithin(Duration.ofSeconds(60));
-            assertThat(znodes.getData().forPath("/brokers/topics/orders/partitions/0/state")).asString().contains("\"leader\":2");
+            assertThat(znodes.getData().forPath("/brokers/topics/orders/partitions/0/state"))
+                    .asString()
+                    .contains("\"leader\":2");
             second.shutdownWithCluster();
         }
     }

@@ -812,10 +812,10 @@ public final class BrokerAssembly {
                 "metrics reporters", new YammerReporters(config, self.cluster().clusterId()));
     }
 
-    private void handOverLeaders(Member self, ReplicaManager replicas, ControllerChannel channel, ZooKeeperReachability zooKeeper) {
+    private void handOverLeaders(
+            Member self, ReplicaManager replicas, ControllerChannel channel, ZooKeeperReachability zooKeeper) {
         replicas.prepareShutdown();
-        new ControlledShutdownRequester(
-                        self.id(), config, self.registrar()::epoch, channel, zooKeeper::lostSinceMs)
+        new ControlledShutdownRequester(self.id(), config, self.registrar()::epoch, channel, zooKeeper::lostSinceMs)
                 .run();
     }
 }

@@ -67,23 +67,24 @@
     <format>check</format>
 
     <kafka.version>3.9.2</kafka.version>
+    <!-- ZooKeeper 3.10 has changed the TLS classes that the module zk-client uses. -->
     <zookeeper.version>3.9.7</zookeeper.version>
     <curator.version>5.9.0</curator.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <!-- Netty 4.2.22 closes a connection at a reset, before its last requests are handled: see PeerCloseTest. -->
+    <netty.version>4.2.21.Final</netty.version>
     <guava.version>33.8.0-jre</guava.version>
-    <jackson.version>2.20.1</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.32</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
     <yammer.version>2.2.0</yammer.version>
-    <dropwizard.version>4.1.12.1</dropwizard.version>
-    <snappy.version>1.1.10.5</snappy.version>
-    <!-- The versions that kafka-clients uses. -->
-    <lz4.version>1.10.1</lz4.version>
-    <zstd.version>1.5.6-4</zstd.version>
-    <jose4j.version>0.9.6</jose4j.version>
-    <asm.version>9.10.1</asm.version>
+    <dropwizard.version>4.2.40</dropwizard.version>
+    <snappy.version>1.1.10.12</snappy.version>
+    <lz4.version>1.16.0</lz4.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <jose4j.version>0.9.7</jose4j.version>
+    <asm.version>9.11.1</asm.version>
     <kerby.version>2.1.0</kerby.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -360,10 +361,36 @@
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
       </dependency>
+      <!-- Other libraries would bring older versions of the next six. -->
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${errorprone.version}</version>
+        <version>2.54.0</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>3.3.1</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.22.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.yetus</groupId>
+        <artifactId>audience-annotations</artifactId>
+        <version>0.15.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jspecify</groupId>
+        <artifactId>jspecify</artifactId>
+        <version>1.0.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-library</artifactId>
+        <version>2.13.18</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>

@@ -78,16 +78,16 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The versions that this release of Kafka uses. The hash of a topic is stored with its groups. -->
+    <!-- Kafka's classes need these. The hash of a topic is stored with its groups, so hash4j must keep its results for XXH3. -->
     <dependency>
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
-      <version>1.8</version>
+      <version>1.9</version>
     </dependency>
     <dependency>
       <groupId>com.dynatrace.hash4j</groupId>
       <artifactId>hash4j</artifactId>
-      <version>0.22.0</version>
+      <version>0.31.0</version>
     </dependency>
   </dependencies>
 

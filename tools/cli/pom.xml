@@ -65,7 +65,7 @@
     <dependency>
       <groupId>com.typesafe.scala-logging</groupId>
       <artifactId>scala-logging_2.13</artifactId>
-      <version>3.9.5</version>
+      <version>3.9.6</version>
       <scope>runtime</scope>
       <exclusions>
         <!-- Jackson's module brings Scala's library, and only the compiler needs scala-reflect. -->

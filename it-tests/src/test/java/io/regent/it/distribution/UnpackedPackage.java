@@ -3,6 +3,7 @@ package io.regent.it.distribution;
 import io.regent.admin.common.Home;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.node.RegentJvm;
+import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,13 +15,21 @@ record UnpackedPackage(Path home, Path tools) {
     private static final List<String> TOOLS = List.of("sh", "cat", "cksum", "dirname", "readlink", "sed", "tr");
 
     static UnpackedPackage in(Path directory, String name) throws Exception {
-        Path home = Files.createDirectory(directory.resolve(name));
-        try (DirectoryStream<Path> found =
-                Files.newDirectoryStream(Home.directory().resolve("dist/target"), "regent-*.tar.gz")) {
-            Path file = found.iterator().next();
-            PeerProcess.run(List.of("tar", "xzf", file.toString(), "--strip-components=1", "-C", home.toString()), "")
-                    .succeeded();
+        UnpackedPackage unpacked = withoutJava(archiveIn(Home.directory().resolve("dist/target")), directory, name);
+        Files.createSymbolicLink(unpacked.tools().resolve("java"), Path.of(RegentJvm.currentJava()));
+        return unpacked;
+    }
+
+    static Path archiveIn(Path directory) throws IOException {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "regent-*.tar.gz")) {
+            return found.iterator().next();
         }
+    }
+
+    static UnpackedPackage withoutJava(Path archive, Path directory, String name) throws Exception {
+        Path home = Files.createDirectory(directory.resolve(name));
+        PeerProcess.run(List.of("tar", "xzf", archive.toString(), "--strip-components=1", "-C", home.toString()), "")
+                .succeeded();
         Path tools = Files.createDirectory(directory.resolve("path"));
         for (String tool : TOOLS) {
             Path installed = Stream.of("/usr/bin", "/bin")
@@ -30,7 +39,6 @@ record UnpackedPackage(Path home, Path tools) {
                     .orElseThrow();
             Files.createSymbolicLink(tools.resolve(tool), installed);
         }
-        Files.createSymbolicLink(tools.resolve("java"), Path.of(RegentJvm.currentJava()));
         return new UnpackedPackage(home, tools);
     }
 

@@ -62,6 +62,15 @@ class LauncherScriptTest {
         assertThat(arguments.contains(COMPACT)).isEqualTo(compact);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"1.8.0_402", "11.0.22", "26"})
+    void thePackagesOwnRuntimeIsPreferredToJavaHome(String version) throws Exception {
+        Files.move(java("25", release("25", "Own")), home.resolve("runtime"));
+
+        assertThat(archive(run(java(version, release(version, "Any")), "broker")))
+                .contains("-Own-");
+    }
+
     @Test
     void aJavaWithoutAReleaseFileIsAskedForItsVersion() throws Exception {
         List<String> arguments = run(java("23.0.2", null), "broker");

@@ -33,7 +33,11 @@ class StoredDataIT {
     private Path directory;
 
     private void unpack(String commit) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(open(commit, "cluster.zip"))) {
+        unpack(commit, "cluster.zip");
+    }
+
+    private void unpack(String commit, String archive) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(open(commit, archive))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = directory.resolve(entry.getName());
                 Files.createDirectories(file.getParent());
@@ -143,6 +147,15 @@ class StoredDataIT {
         unpack("45b56388");
         try (StoredNodes nodes = new StoredNodes(directory)) {
             new StoredClaims(nodes).verify();
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void aConsumerGroupOfTheFourthReleaseContinuesAtItsOffset() throws Exception {
+        unpack("45b56388", "groups.zip");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            new StoredConsumerGroup(nodes).verify();
         }
     }
 }

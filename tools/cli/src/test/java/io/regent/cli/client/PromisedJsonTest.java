@@ -30,6 +30,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -50,6 +51,7 @@ class PromisedJsonTest {
     private Clients clients;
 
     @Test
+    @Timeout(600)
     void everyCommandHasItsExitCodeAndItsFields() throws Exception {
         cluster = new CommandCluster(directory, 3);
         clients = Clients.of(cluster);
@@ -62,6 +64,8 @@ class PromisedJsonTest {
 
         topicsAndRecords();
         groups();
+        routineWork();
+        usersAndFeatures();
         nodes();
         planning();
         steering();
@@ -88,6 +92,29 @@ class PromisedJsonTest {
             eventually("group list", () -> clients.run("group list --json"));
             eventually("group describe", () -> clients.run("group describe billing --json"));
         }
+    }
+
+    private void routineWork() {
+        eventually("topic alter", () -> clients.run("topic alter orders -p 2 -c retention.ms=7d --json"));
+        eventually("topic trim", () -> clients.run("topic trim orders --before end --json"));
+        eventually("group reset", () -> clients.run("group reset idle --topic orders --to beginning --execute --json"));
+        eventually("group reset, preview", () -> clients.run("group reset idle --to end --json"));
+        eventually("group delete", () -> clients.run("group delete idle --json"));
+        eventually("replicas elect", () -> clients.run("replicas elect orders --json"));
+        eventually("replicas elect --unclean", () -> clients.run("replicas elect --unclean orders:0 --json"));
+    }
+
+    private void usersAndFeatures() throws IOException {
+        Path password = Files.writeString(directory.resolve("password"), "secret");
+        check("user add", clients.run("user add alice --json --password-file " + password));
+        eventually("user list", () -> clients.run("user list --json"));
+        eventually("user delete", () -> {
+            clients.run("user add bob --password-file " + password).exitsWith(0);
+            return clients.run("user delete bob --json");
+        });
+        eventually("feature list", () -> clients.run("feature list --json"));
+        eventually("feature enable", () -> clients.run("feature enable group.version --dry-run --json"));
+        eventually("feature disable", () -> clients.run("feature disable group.version --json"));
     }
 
     private void nodes() throws IOException {

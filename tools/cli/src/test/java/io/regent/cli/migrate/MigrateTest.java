@@ -35,6 +35,7 @@ import io.regent.migration.NodeDirectories.Step;
 import io.regent.migration.Quorum;
 import io.regent.migration.StepReport;
 import io.regent.migration.Verification;
+import io.regent.testing.Tables;
 import io.regent.testing.TestPorts;
 import io.regent.zk.client.Curators;
 import io.regent.zk.server.InProcessServer;
@@ -47,6 +48,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +56,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.curator.framework.CuratorFramework;
@@ -120,6 +123,26 @@ class MigrateTest {
     private Export export() {
         cluster.run(EXPORT).exitsWith(0);
         return Export.read(cluster.path("export"));
+    }
+
+    @Test
+    void everyStepHasItsPromisedExitCodeAndFields() throws IOException {
+        List<String> lines = new ArrayList<>();
+        lines.addAll(outcome("check: ", "check ~/old"));
+        lines.addAll(outcome("export: ", EXPORT));
+        lines.addAll(outcome("apply, refused: ", APPLY + " --override broker.id=2"));
+        lines.addAll(outcome("apply: ", APPLY));
+        lines.addAll(outcome("undo: ", "undo ~/old"));
+
+        assertThat(lines).containsAll(Tables.lines(getClass(), "migrate-json.txt"));
+    }
+
+    private List<String> outcome(String prefix, String step) throws IOException {
+        var result = cluster.run(step + " --json");
+        return Stream.concat(
+                        Stream.of(prefix + "exits with " + result.exitCode()),
+                        Tables.fieldsOf(prefix, new ObjectMapper().treeToValue(result.json(), Object.class)))
+                .toList();
     }
 
     private static List<String> settings(Export export) {

@@ -10,6 +10,7 @@ import io.regent.lab.ReportText;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.RoundResult;
 import io.regent.lab.drill.report.SampleDrills;
+import io.regent.lab.group.GroupCrowd;
 import io.regent.lab.report.HtmlRenderer;
 import io.regent.lab.report.Invocation;
 import io.regent.lab.report.JsonRenderer;
@@ -49,6 +50,15 @@ class ComparisonTest {
 
         assertThat(PromisedTable.fieldsOf(ComparisonReport.of(new Comparison(List.of(system), all, 1), INVOCATION)))
                 .containsAll(PromisedTable.jsonFields("compare").toList());
+    }
+
+    @Test
+    void programsThatReadTheJsonOfGroupsFindEveryField() throws IOException {
+        var round = new GroupsTrial.Result(new GroupCrowd.Times(1, 2), 3, 4, 5, 6, 7);
+        var series = new GroupsReport.Series("Regent", new GroupCrowd.Shape("large", 6, 1, 2), List.of(round));
+
+        assertThat(PromisedTable.fieldsOf(GroupsReport.of(List.of(series), Duration.ofSeconds(1))))
+                .containsAll(PromisedTable.jsonFields("compare groups").toList());
     }
 
     @Test

@@ -29,7 +29,8 @@ class PromisedDrillFilesTest {
                 "every-fault",
                 "own-cluster",
                 "other-cluster",
-                "power-and-units"
+                "power-and-units",
+                "hosts-and-groups"
             })
     void aFileHasTheSameOptionsAndSteps(String name) throws URISyntaxException {
         List<String> promised = Tables.lines(getClass(), "drill-plans.txt").stream()
@@ -64,7 +65,16 @@ class PromisedDrillFilesTest {
     }
 
     private static String describe(Step step) {
-        String victim = Stream.of("controller", "leader", "follower", "each", "2")
+        String victim = Stream.of(
+                        "controller",
+                        "leader",
+                        "follower",
+                        "each",
+                        "2",
+                        "coordinator",
+                        "zookeeper-leader",
+                        "both",
+                        "neither")
                 .filter(word -> Victim.parse(word).equals(step.victim()))
                 .findFirst()
                 .orElseThrow();

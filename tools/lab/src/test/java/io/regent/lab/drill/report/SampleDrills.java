@@ -13,6 +13,7 @@ import io.regent.lab.drill.load.Gap;
 import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.transfer.TransferVerdict;
+import io.regent.lab.group.GroupVerdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,6 +84,14 @@ public final class SampleDrills {
     }
 
     static DrillResult with(DrillResult drill, TransferVerdict transfers, ApplicationResult... applications) {
+        return with(drill, transfers, Optional.empty(), applications);
+    }
+
+    private static DrillResult with(
+            DrillResult drill,
+            TransferVerdict transfers,
+            Optional<GroupVerdict> groups,
+            ApplicationResult... applications) {
         return new DrillResult(
                 drill.cluster(),
                 Optional.empty(),
@@ -92,7 +101,7 @@ public final class SampleDrills {
                 drill.verdict(),
                 drill.consumed(),
                 Optional.of(transfers),
-                Optional.empty(),
+                groups,
                 List.of(applications));
     }
 
@@ -104,6 +113,7 @@ public final class SampleDrills {
         return with(
                 drill("Regent", 0, kill(99_000, 2)),
                 new TransferVerdict(Map.of()),
+                Optional.of(new GroupVerdict(Map.of(), Optional.of("A member has failed."))),
                 new ApplicationResult(ClientProfile.DEFAULT, List.of(round)));
     }
 }

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.broker.FakeAuthorizer.Right;
 import io.regent.broker.network.TestClient;
 import io.regent.broker.protocol.Kafka4Api;
+import io.regent.metadata.znode.IncidentsZnode;
 import io.regent.metadata.znode.SilenceDayZnode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -476,7 +477,7 @@ class RequestRightsTest {
                 state.put(path, zooKeeper.checkExists().forPath(path).getMzxid());
             }
             // The broker writes these by itself, some seconds after it has had a peer.
-            state.keySet().removeIf(path -> path.startsWith(SilenceDayZnode.PARENT));
+            state.keySet().removeIf(path -> path.startsWith(SilenceDayZnode.PARENT) || path.equals(IncidentsZnode.PATH));
             files.filter(file -> file.toString().endsWith(".log"))
                     .forEach(file -> state.put(file.toString(), file.toFile().length()));
         }

@@ -163,8 +163,9 @@ class ZnodeAclTest {
 
         await().atMost(LIMIT).until(() -> owner.checkExists().forPath(witness) != null);
         Map<String, String> acls = acls(owner, CHROOT + "/regent");
-        // The first node still creates its own reports with an open ACL.
+        // The first node still creates its own reports and records with an open ACL.
         acls.remove(witness);
+        acls.keySet().removeIf(path -> path.matches(CHROOT + SilenceDayZnode.PARENT + "(/.*_1)?"));
         assertThat(acls).doesNotContainKey(foreign);
         assertThat(acls.values()).containsOnly(READABLE);
         assertThatThrownBy(() -> anonymous.create().forPath(foreign)).isInstanceOf(NoAuthException.class);

@@ -1,5 +1,7 @@
 package io.regent.metadata;
 
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
 import com.google.common.math.IntMath;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -93,7 +95,8 @@ public record Incident(int number, List<Step> steps, Map<Stage, Integer> partiti
         private static final int MAX_DETAIL = 300;
 
         public Step {
-            detail = detail.substring(0, Math.min(detail.length(), MAX_DETAIL));
+            // JSON takes up to six bytes for other characters, and too large a write would cost the connection.
+            detail = CharMatcher.inRange(' ', '~').negate().replaceFrom(Ascii.truncate(detail, MAX_DETAIL, ""), '?');
         }
 
         public Step(long atMs, Stage stage, int node, long epoch) {
@@ -168,12 +171,13 @@ public record Incident(int number, List<Step> steps, Map<Stage, Integer> partiti
         return first(Stage.ELECTED).isPresent() ? Kind.CONTROLLER_CHANGE : Kind.FALSE_ALARM;
     }
 
-    /** The first fault of a failure, or else the first step. */
+    /** The first fault of a failure, the first stop of a restart, or else the first step. */
     public Step cause() {
         return steps.stream()
                 .filter(step -> step.stage().isFault())
                 .findFirst()
                 .filter(fault -> kind() == Kind.FAILURE)
+                .or(() -> first(Stage.STOPPING))
                 .orElse(steps.getFirst());
     }
 

@@ -101,10 +101,11 @@ public record IncidentLog(List<Incident> incidents) {
 
     private IncidentLog add(Step step) {
         List<Incident> next = new ArrayList<>(incidents);
+        Optional<Incident> continued = continuedBy(step);
         if (step.stage() == Stage.IN_SYNC) {
             next.replaceAll(each -> ended(each, step));
-        } else if (!next.isEmpty() && continues(next.getLast(), step)) {
-            next.add(next.removeLast().with(step));
+        } else if (continued.isPresent()) {
+            next.set(next.indexOf(continued.get()), continued.get().with(step));
         } else if (begins(step)) {
             next.add(Incident.of(next.isEmpty() ? 1 : next.getLast().number() + 1, step));
         }
@@ -124,11 +125,31 @@ public record IncidentLog(List<Incident> incidents) {
                         new Step(Math.max(end.atMs(), incident.lastMs()), end.stage(), end.node(), end.epoch()));
     }
 
-    private static boolean begins(Step step) {
+    /** An incident that waits for a broker takes its return, even if others have come and gone meanwhile. */
+    private Optional<Incident> continuedBy(Step step) {
+        return incidents.reversed().stream()
+                .filter(each -> each.number() == incidents.getLast().number() || !(each.hasEnded() || begins(step)))
+                .filter(each -> continues(each, step))
+                .findFirst();
+    }
+
+    private boolean isKnownAsLost(int node) {
+        return incidents.stream()
+                .flatMap(each -> each.steps().stream())
+                .filter(step -> step.node() == node && step.stage().isOfNode())
+                .reduce((earlier, later) -> later)
+                .filter(last -> last.stage() == Stage.SESSION_ENDED)
+                .isPresent();
+    }
+
+    private boolean begins(Step step) {
+        if (step.stage() == Stage.UNCLEAN_START) {
+            return !isKnownAsLost(step.node());
+        }
         return step.stage().isFault() || step.stage() == Stage.STOPPING || step.stage() == Stage.ELECTED;
     }
 
-    private static boolean continues(Incident last, Step step) {
+    private boolean continues(Incident last, Step step) {
         long pauseMs = step.atMs() - last.lastMs();
         boolean isInvolved = last.nodes().contains(step.node());
         if (!last.hasEnded()) {

@@ -106,12 +106,41 @@ class IncidentLogTest {
         for (int node = 0; node < 13; node++) {
             add(node, 1, Stage.SESSION_ENDED);
             log = log.with(IntStream.range(0, 98)
-                    .mapToObj(each -> new Step(nowMs + each, Stage.UNCLEAN_ELECTION, 1, 1, 1, "x".repeat(999)))
+                    .mapToObj(each -> new Step(nowMs + each, Stage.UNCLEAN_ELECTION, 1, 1, 1, "x\0€".repeat(333)))
                     .toList());
             add(1, 1, Stage.IN_SYNC);
         }
         byte[] data = IncidentsZnode.encode(log);
         assertThat(data.length).isBetween(300_000, 500_000);
         assertThat(IncidentsZnode.decode(data)).isEqualTo(log);
+    }
+
+    @Test
+    void aLateReturnJoinsTheIncidentThatWaitsForIt() {
+        add(2, 20, Stage.SESSION_ENDED);
+        nowMs += IncidentLog.QUIET_MS;
+        add(3, 30, Stage.WOULD_ACT, Stage.RESPONDS);
+        add(2, 21, Stage.UNCLEAN_START);
+        add(1, 5, Stage.LEADERS_MOVED, Stage.IN_SYNC);
+
+        assertThat(log.incidents()).extracting(Incident::kind).containsExactly(Kind.FAILURE, Kind.FALSE_ALARM);
+        assertThat(log.incidents().getFirst().steps()).hasSize(4);
+    }
+
+    @Test
+    void theReturnOfABrokerWithoutReplicasIsNoSecondFailure() {
+        add(2, 20, Stage.SESSION_ENDED, Stage.IN_SYNC);
+        add(2, 21, Stage.UNCLEAN_START);
+
+        assertThat(only().hasEnded()).isTrue();
+    }
+
+    @Test
+    void aStopIsTheCauseOfARestartEvenIfTheSuccessorsClockIsBehind() {
+        add(2, 20, Stage.STOPPING);
+        nowMs -= 60_000;
+        add(1, 5, Stage.ELECTED, Stage.IN_SYNC);
+
+        assertThat(only().cause().stage()).isEqualTo(Stage.STOPPING);
     }
 }

@@ -340,6 +340,17 @@ class LivePageTest {
     }
 
     @Test
+    void aFailoverThatNoControllerRecordsIsShownAsItWasAnnounced() {
+        cluster.announce(List.of(1, 2, 3), orders(1, 2, 3));
+        cluster.elect(3);
+        cluster.announce(List.of(1, 3), orders(1, 3));
+        browser.open(endpoint.url(), 1000, 900);
+
+        await("#steps", "node 3 is the controller");
+        assertThat(browser.text("#failover")).contains("node 2 is down", "all partitions have a leader");
+    }
+
+    @Test
     void theNewestIncidentIsDrawnAndAnOlderOneCanBeChosen() {
         openShop();
         long ms = System.currentTimeMillis() - 60_000;

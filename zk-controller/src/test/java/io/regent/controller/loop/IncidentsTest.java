@@ -3,14 +3,17 @@ package io.regent.controller.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.incident.IncidentTracker;
+import io.regent.controller.core.incident.Sighting;
 import io.regent.controller.loop.port.PeerWatch;
 import io.regent.controller.loop.port.SilenceReports;
 import io.regent.controller.loop.port.SilenceReportsTest;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.loop.state.Candidacy;
 import io.regent.controller.loop.state.NodeSettings;
+import io.regent.controller.loop.status.Sightings;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Incident;
@@ -29,6 +32,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What node 1 records, with the real core. Broker 2 leads the only partition. */
@@ -172,5 +176,42 @@ class IncidentsTest extends PeerFixture {
         deliver(observed(1, 3), new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false));
         takeOver(Replicas.of(2, 3), 1, 3);
         assertThat(newest().savedMs()).contains(18_000L);
+    }
+
+    @Test
+    void anAcknowledgementThatPrecedesTheLastCommitEndsTheAnnouncement() {
+        startAsController(false);
+        peers.die(2, epochOf(2));
+        commit();
+        Decision decision = history.sightings().take().stream()
+                .flatMap(each -> each.sighting() instanceof Sighting.Stored stored ? Stream.of(stored.decision()) : Stream.empty())
+                .filter(each -> !each.changes().isEmpty())
+                .findFirst()
+                .orElseThrow();
+        Sightings sightings = new Sightings();
+        sightings.open();
+
+        sightings.decided();
+        sightings.sent();
+        sightings.acknowledged(10);
+        sightings.durable(decision, 0, 20);
+
+        assertThat(sightings.take()).endsWith(new Sightings.Timed(new Sighting.Acknowledged(), 20));
+    }
+
+    @Test
+    void theThirdControllerRecordsTheDeathsOfBothPredecessors() {
+        startNode(false);
+        for (int controller : List.of(2, 3)) {
+            deliver(new StoreEvent.ElectionLost(OptionalInt.of(controller)));
+            peers.die(controller, epochOf(controller));
+            pass(100);
+        }
+        deliver(observed(1), new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false));
+        takeOver(Replicas.of(2, 3), 1);
+
+        assertThat(newest().steps()).filteredOn(step -> step.stage() == Stage.VERDICT).extracting(Step::node).containsExactly(2, 3);
+        assertThat(newest().partitions(Stage.LEADERLESS)).isOne();
+        assertThat(log.incidents()).singleElement().returns(false, Incident::hasEnded);
     }
 }

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,19 +38,19 @@ public final class SilenceSummary {
             long watchedMs,
             long longestMs,
             Map<LocalDate, Long> longestMsByDay,
-            Map<Long, Long> falseAlarmsByTimeoutMs) {
+            Map<Long, Optional<Long>> falseAlarmsByTimeoutMs) {
         String[] cells() {
             List<String> cells = new ArrayList<>(List.of(
                     Integer.toString(id),
                     Units.duration(Duration.ofMillis(watchedMs)),
                     Integer.toString(watchedBy.size()),
                     seconds(longestMs)));
-            falseAlarmsByTimeoutMs.values().forEach(count -> cells.add(hasVote() ? Units.number(count) : "-"));
+            falseAlarmsByTimeoutMs.values().forEach(count -> cells.add(count.map(Units::number).orElse("-")));
             return cells.toArray(String[]::new);
         }
 
         boolean hasVote() {
-            return watchedBy.size() >= SilenceReports.MIN_REPORTERS;
+            return falseAlarmsByTimeoutMs.values().stream().allMatch(Optional::isPresent);
         }
     }
 
@@ -106,13 +107,14 @@ public final class SilenceSummary {
                 watchedMs.values().stream().reduce(0L, Long::sum),
                 longestMs.values().stream().reduce(0L, Math::max),
                 longestMs,
-                falseAlarms(own));
+                falseAlarms(own, watchers.size() >= SilenceReports.MIN_REPORTERS));
     }
 
-    private static Map<Long, Long> falseAlarms(List<Episode> among) {
+    /** Without a vote the counts are unknown. */
+    private static Map<Long, Optional<Long>> falseAlarms(List<Episode> among, boolean hasVote) {
         return Maps.toMap(
                 TIMEOUTS_MS,
-                ms -> among.stream().filter(each -> each.isFalseAlarm(ms)).count());
+                ms -> hasVote ? Optional.of(among.stream().filter(each -> each.isFalseAlarm(ms)).count()) : Optional.empty());
     }
 
     private long watchedMs() {
@@ -134,7 +136,7 @@ public final class SilenceSummary {
         return ImmutableMap.of(
                 "watchedMs", watchedMs(),
                 "heartbeatIntervalMs", restMs(),
-                "falseAlarmsByTimeoutMs", falseAlarms(episodes),
+                "falseAlarmsByTimeoutMs", falseAlarms(episodes, rows.stream().anyMatch(Row::hasVote)),
                 "nodes", rows.stream().map(JsonValues::fields).toList(),
                 "silences", episodes.stream().map(JsonValues::fields).toList(),
                 "truncated", isTruncated(),

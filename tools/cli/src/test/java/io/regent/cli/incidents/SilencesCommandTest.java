@@ -39,7 +39,7 @@ class SilencesCommandTest {
 
             assertThat(json.findValues("watchedBy")).map(JsonNode::toString).containsExactly("[2]", "[1]");
             assertThat(json.get("watchedMs").asLong()).isPositive();
-            assertThat(json.get("falseAlarmsByTimeoutMs")).hasToString("{\"1000\":0,\"2000\":0,\"5000\":0}");
+            assertThat(json.get("falseAlarmsByTimeoutMs")).hasToString("{\"1000\":null,\"2000\":null,\"5000\":null}");
             assertThat(json.at("/unreadable/0").asText()).contains("1970-01-01_9", "format 2");
         }
     }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A state machine that turns the sightings of one node into the steps that this node must store. It has no clock and
@@ -51,6 +52,7 @@ public final class IncidentTracker {
      */
     private int lastEpoch;
 
+    private Optional<String> lagging = Optional.empty();
     private boolean mayBeOpen;
     private boolean isAnnouncing;
     private int waiting;
@@ -207,7 +209,16 @@ public final class IncidentTracker {
                 && now.registrations().stream()
                         .allMatch(broker -> nodes.containsKey(broker.id())
                                 && nodes.get(broker.id()).epoch() == broker.epoch())
-                && now.topics().stream().allMatch(topic -> now.isBeingDeleted(topic.name()) || isInSync(topic));
+                && !hasLaggingTopic(now);
+    }
+
+    /** Begins with the topic that was found last, since a broker may stay away for days. */
+    private boolean hasLaggingTopic(ClusterImage now) {
+        lagging = Stream.concat(lagging.flatMap(now::topic).stream(), now.topics().stream())
+                .filter(topic -> !now.isBeingDeleted(topic.name()) && !isInSync(topic))
+                .map(TopicImage::name)
+                .findFirst();
+        return lagging.isPresent();
     }
 
     /** Replicas that a reassignment adds do not count. */

@@ -1,10 +1,13 @@
 package io.regent.controller.zk.shared;
 
 import com.google.common.collect.EvictingQueue;
+import com.google.common.reflect.Reflection;
+import io.regent.controller.core.incident.DecisionSteps;
 import io.regent.controller.core.incident.IncidentTracker;
 import io.regent.controller.core.incident.Sighting;
 import io.regent.controller.loop.state.NodeSettings;
 import io.regent.controller.loop.status.Sightings;
+import io.regent.metadata.Incident.Stage;
 import io.regent.metadata.Incident.Step;
 import io.regent.metadata.IncidentLog;
 import io.regent.metadata.znode.IncidentsZnode;
@@ -56,6 +59,9 @@ public final class IncidentRecorder implements AutoCloseable {
 
     /** Called before the loop starts. */
     public void start() {
+        // Otherwise the loop would load these during its first failover.
+        Reflection.initialize(Stage.class, DecisionSteps.class);
+        Reflection.initialize(Sighting.class.getPermittedSubclasses());
         sightings.open();
         var unused = thread.scheduleWithFixedDelay(
                 () -> {

@@ -1,0 +1,45 @@
+package io.regent.controller.zk.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.loop.state.NodeSettings;
+import io.regent.controller.loop.status.Sightings;
+import io.regent.metadata.IncidentLog;
+import io.regent.metadata.znode.IncidentsZnode;
+import io.regent.zk.client.ZkFixture;
+import io.regent.zk.client.ZkSession;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.junit.jupiter.api.Test;
+
+class IncidentRecorderTest {
+    /** A recorder that has an election to store. */
+    private static IncidentRecorder elected(ZkSession session) {
+        Sightings sightings = new Sightings();
+        IncidentRecorder recorder = new IncidentRecorder(
+                new NodeSettings(1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, false), sightings, session);
+        recorder.start();
+        sightings.elected(5, System.nanoTime() / 1_000_000);
+        return recorder;
+    }
+
+    @Test
+    void aNodeStopsAndLeavesTheRecordAloneIfItIsUnparsableOrDeniedOrZooKeeperIsAway() throws Exception {
+        try (ZkFixture zk = ZkFixture.withOwnServer()) {
+            ZkSession session = zk.session("node");
+            zk.create("/regent", null);
+            zk.create(IncidentsZnode.PATH, "?");
+            elected(session).close();
+            assertThat(zk.read(IncidentsZnode.PATH)).isEqualTo("?");
+
+            zk.admin.setData(IncidentsZnode.PATH, IncidentsZnode.encode(IncidentLog.EMPTY), -1);
+            zk.admin.setACL(IncidentsZnode.PATH, Ids.READ_ACL_UNSAFE, -1);
+            elected(session).close();
+            assertThat(new StoredIncidents(session).read().get()).isEqualTo(IncidentLog.EMPTY);
+
+            zk.stopServer();
+            elected(session).close();
+        }
+    }
+}

@@ -477,7 +477,8 @@ class RequestRightsTest {
                 state.put(path, zooKeeper.checkExists().forPath(path).getMzxid());
             }
             // The broker writes these by itself, some seconds after it has had a peer.
-            state.keySet().removeIf(path -> path.startsWith(SilenceDayZnode.PARENT) || path.equals(IncidentsZnode.PATH));
+            state.keySet()
+                    .removeIf(path -> path.startsWith(SilenceDayZnode.PARENT) || path.equals(IncidentsZnode.PATH));
             files.filter(file -> file.toString().endsWith(".log"))
                     .forEach(file -> state.put(file.toString(), file.toFile().length()));
         }

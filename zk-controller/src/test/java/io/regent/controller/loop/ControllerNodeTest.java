@@ -15,8 +15,8 @@ class ControllerNodeTest {
     void anErrorDoesNotEndTheLoopsThread() {
         FakeStore store = new FakeStore();
         store.error = new NoClassDefFoundError("io/regent/Gone");
-        NodeSettings settings =
-                new NodeSettings(1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, false);
+        NodeSettings settings = new NodeSettings(
+                1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, false, false);
         try (ControllerNode node = new ControllerNode(settings, store, new FakeLink(), new FakePeers())) {
             node.start();
             store.deliver(new StoreEvent.SessionStarted());

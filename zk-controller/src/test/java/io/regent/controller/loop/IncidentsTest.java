@@ -184,7 +184,9 @@ class IncidentsTest extends PeerFixture {
         peers.die(2, epochOf(2));
         commit();
         Decision decision = history.sightings().take().stream()
-                .flatMap(each -> each.sighting() instanceof Sighting.Stored stored ? Stream.of(stored.decision()) : Stream.empty())
+                .flatMap(each -> each.sighting() instanceof Sighting.Stored stored
+                        ? Stream.of(stored.decision())
+                        : Stream.empty())
                 .filter(each -> !each.changes().isEmpty())
                 .findFirst()
                 .orElseThrow();
@@ -210,7 +212,10 @@ class IncidentsTest extends PeerFixture {
         deliver(observed(1), new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false));
         takeOver(Replicas.of(2, 3), 1);
 
-        assertThat(newest().steps()).filteredOn(step -> step.stage() == Stage.VERDICT).extracting(Step::node).containsExactly(2, 3);
+        assertThat(newest().steps())
+                .filteredOn(step -> step.stage() == Stage.VERDICT)
+                .extracting(Step::node)
+                .containsExactly(2, 3);
         assertThat(newest().partitions(Stage.LEADERLESS)).isOne();
         assertThat(log.incidents()).singleElement().returns(false, Incident::hasEnded);
     }

@@ -24,7 +24,8 @@ abstract class LoopFixture {
 
     void start(int nodeId, Candidacy candidacy, boolean autoRebalance, Core.Factory cores) {
         start(
-                new NodeSettings(nodeId, candidacy, false, ControllerSettings.DEFAULTS, autoRebalance, 300_000, false),
+                new NodeSettings(
+                        nodeId, candidacy, false, ControllerSettings.DEFAULTS, autoRebalance, 300_000, false, false),
                 cores);
     }
 

@@ -280,7 +280,8 @@ class SilentNodeTest extends PeerFixture {
     @Test
     void withUnsafeFailoverAKafkaBrokerBehindACutIsSuspected() {
         start(
-                new NodeSettings(1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, true),
+                new NodeSettings(
+                        1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, true, false),
                 term -> core);
         deliver(new StoreEvent.SessionStarted(), observed(1, 2, 3, 4, 5));
         becomeActive();

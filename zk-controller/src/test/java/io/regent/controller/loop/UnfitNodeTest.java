@@ -89,7 +89,8 @@ class UnfitNodeTest extends LoopFixture {
                 CompletableFuture.completedFuture(
                         found.getOrDefault(broker.id(), GivenSurveys::kafka39).apply(broker)));
         start(
-                new NodeSettings(NODE, candidacy, controllerOnly, ControllerSettings.DEFAULTS, false, 300_000, false),
+                new NodeSettings(
+                        NODE, candidacy, controllerOnly, ControllerSettings.DEFAULTS, false, 300_000, false, false),
                 term -> new ScriptedCore());
         deliver(new StoreEvent.SessionStarted());
     }

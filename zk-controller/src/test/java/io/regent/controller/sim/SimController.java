@@ -96,6 +96,7 @@ public final class SimController {
                                 RECOVERY_TIMEOUT_MS),
                         true,
                         10_000,
+                        false,
                         false),
                 new LoopPorts(store, channels, peers, new SimThread(process, world::failed)),
                 metrics,

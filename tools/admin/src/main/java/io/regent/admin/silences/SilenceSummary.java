@@ -45,7 +45,9 @@ public final class SilenceSummary {
                     Units.duration(Duration.ofMillis(watchedMs)),
                     Integer.toString(watchedBy.size()),
                     seconds(longestMs)));
-            falseAlarmsByTimeoutMs.values().forEach(count -> cells.add(count.map(Units::number).orElse("-")));
+            falseAlarmsByTimeoutMs
+                    .values()
+                    .forEach(count -> cells.add(count.map(Units::number).orElse("-")));
             return cells.toArray(String[]::new);
         }
 
@@ -114,7 +116,11 @@ public final class SilenceSummary {
     private static Map<Long, Optional<Long>> falseAlarms(List<Episode> among, boolean hasVote) {
         return Maps.toMap(
                 TIMEOUTS_MS,
-                ms -> hasVote ? Optional.of(among.stream().filter(each -> each.isFalseAlarm(ms)).count()) : Optional.empty());
+                ms -> hasVote
+                        ? Optional.of(among.stream()
+                                .filter(each -> each.isFalseAlarm(ms))
+                                .count())
+                        : Optional.empty());
     }
 
     private long watchedMs() {

@@ -31,26 +31,6 @@ public record NodeSettings(
     /** The delay between the election and the first preferred leader election, as in Kafka. */
     public static final long FIRST_REBALANCE_MS = 5_000;
 
-    /** A node that acts on its verdicts. */
-    public NodeSettings(
-            int nodeId,
-            Candidacy candidacy,
-            boolean controllerOnly,
-            ControllerSettings controller,
-            boolean autoRebalance,
-            long imbalanceCheckIntervalMs,
-            boolean unsafeFailover) {
-        this(
-                nodeId,
-                candidacy,
-                controllerOnly,
-                controller,
-                autoRebalance,
-                imbalanceCheckIntervalMs,
-                unsafeFailover,
-                false);
-    }
-
     public Controller newController(Term term) {
         OptionalInt unregistered = controllerOnly ? OptionalInt.of(nodeId) : OptionalInt.empty();
         return new Controller(controller, term, unregistered);

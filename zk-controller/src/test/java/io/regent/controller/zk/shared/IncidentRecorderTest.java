@@ -18,7 +18,10 @@ class IncidentRecorderTest {
     private static IncidentRecorder elected(ZkSession session) {
         Sightings sightings = new Sightings();
         IncidentRecorder recorder = new IncidentRecorder(
-                new NodeSettings(1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, false), sightings, session);
+                new NodeSettings(
+                        1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, false, false),
+                sightings,
+                session);
         recorder.start();
         sightings.elected(5, System.nanoTime() / 1_000_000);
         return recorder;

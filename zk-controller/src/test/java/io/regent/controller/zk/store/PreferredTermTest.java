@@ -91,7 +91,7 @@ class PreferredTermTest {
         Optional<BrokerRegistration> unregistered =
                 onlyRules ? Optional.of(registration(id, listener.port())) : Optional.empty();
         ControllerNode controller = zk.own(new ControllerNode(
-                new NodeSettings(id, candidacy, onlyRules, ControllerSettings.DEFAULTS, false, 300_000, false),
+                new NodeSettings(id, candidacy, onlyRules, ControllerSettings.DEFAULTS, false, 300_000, false, false),
                 new ZkStore(session, id, registrar::isRegistered),
                 new BrokerChannels(
                         new LinkSettings(id, speaksTo, 5_000, 100_000_000, unregistered), new Connector(speaksTo)),

@@ -117,8 +117,8 @@ public final class Partition {
     }
 
     Rejoin.Progress progress() {
-        if (isAdding(context.brokerId()) || assignment.removing().contains(context.brokerId())) {
-            return Rejoin.Progress.MOVING;
+        if (isAdding(context.brokerId())) {
+            return Rejoin.Progress.ADDING;
         }
         return hasCaughtUp || isLeader() ? Rejoin.Progress.CAUGHT_UP : Rejoin.Progress.BEHIND;
     }

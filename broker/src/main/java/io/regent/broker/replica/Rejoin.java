@@ -7,10 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Decides whether a broker has rejoined its ISRs. It applies the rule of {@code regent maintenance leave} to what the
- * broker itself knows. Pure.
- */
+/** Decides whether a broker has rejoined its ISRs, from what the broker itself knows. Pure. */
 public final class Rejoin {
 
     /** The state of a replica in this process. */
@@ -18,8 +15,8 @@ public final class Rejoin {
         /** It has no role yet, or has not reached its leader's high watermark since the start. */
         BEHIND,
         CAUGHT_UP,
-        /** A reassignment removes it, or adds it, which may take hours. */
-        MOVING,
+        /** A reassignment adds it, which may take hours. Until then the ISR needs the replicas that will be removed. */
+        ADDING,
         OFFLINE
     }
 
@@ -39,7 +36,7 @@ public final class Rejoin {
                     case BEHIND -> behind++;
                     case CAUGHT_UP -> behind += partition.isr().contains(brokerId) ? 0 : 1;
                     case OFFLINE -> offline++;
-                    case MOVING -> {}
+                    case ADDING -> {}
                 }
             }
         }

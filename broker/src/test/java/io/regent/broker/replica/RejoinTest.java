@@ -22,11 +22,11 @@ class RejoinTest {
         "the next leader is not announced,  123,  3, 23, BEHIND,    Waiting for 1 replica to catch up",
         "a dead leader without a successor, 123,  3,  3, BEHIND,    nothing",
         "no leader,                         123, -1, 13, BEHIND,    nothing",
-        "reassigned,                        123,  2,  2, MOVING,    nothing",
+        "reassigned,                        123,  2,  2, ADDING,    nothing",
         "a partition of others,              23,  2,  2, BEHIND,    nothing",
         "a failed disk,                     123,  2,  2, OFFLINE,   A log directory has failed"
     })
-    void aBrokerWaitsForItsStayingReplicasThatHaveALeader(
+    void aBrokerWaitsForItsExistingReplicasThatHaveALeader(
             String name, String replicas, int leader, String isr, Rejoin.Progress progress, String awaited) {
         MetadataResponseData cluster = new MetadataResponseData();
         ids("12").forEach(id -> cluster.brokers().add(new MetadataResponseBroker().setNodeId(id)));

@@ -93,7 +93,7 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
             return switch (error) {
                 case NONE ->
                     FetchResponse.isDivergingEpoch(data)
-                            ? change(partition, state, log -> truncate(partition, log, state, data.divergingEpoch()))
+                            ? change(partition, state, log -> truncate(partition, log, state, data))
                             : appendAndWakeReaders(partition, state, data);
                 case OFFSET_OUT_OF_RANGE -> restart(partition, state);
                 // The leader has a newer epoch, and LeaderAndIsr with that epoch is on its way to this broker: retry
@@ -161,12 +161,22 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
     private FetchState appendAndWakeReaders(
             Partition partition, FetchState state, FetchResponseData.PartitionData data) {
         long before = highWatermark(partition);
+        // A new leader epoch may refuse the change.
+        noteProgress(partition, state, data);
         FetchState next = change(partition, state, log -> append(partition, log, state, data));
+        noteProgress(partition, next, data);
         if (highWatermark(partition) != before) {
             // Consumers may read from a follower too (KIP-392).
             context.operations().checkFetches(partition.topicPartition());
         }
         return next;
+    }
+
+    /** Every response counts, also one that is not appended: a fetch session does not repeat an idle partition. */
+    private static void noteProgress(Partition partition, FetchState state, FetchResponseData.PartitionData data) {
+        if (data.highWatermark() >= 0 && state.offset() >= data.highWatermark()) {
+            partition.markCaughtUp();
+        }
     }
 
     private static long highWatermark(Partition partition) {
@@ -180,9 +190,6 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
         if (records.sizeInBytes() > 0) {
             context.throttles().fetched(log, records.sizeInBytes());
             context.traffic().replicated(records.sizeInBytes(), partition.isAdding(context.brokerId()));
-        }
-        if (log.logEndOffset() >= data.highWatermark()) {
-            partition.markCaughtUp();
         }
         if (info.validBytes() <= 0) {
             FetchState same = state.at(log.logEndOffset(), state.lastFetchedEpoch());
@@ -201,7 +208,8 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
     }
 
     private FetchState truncate(
-            Partition partition, PartitionLog log, FetchState state, FetchResponseData.EpochEndOffset diverging) {
+            Partition partition, PartitionLog log, FetchState state, FetchResponseData.PartitionData data) {
+        FetchResponseData.EpochEndOffset diverging = data.divergingEpoch();
         OffsetAndEpoch leaderEnd = new OffsetAndEpoch(diverging.endOffset(), diverging.epoch());
         long offset = Truncation.offset(
                 leaderEnd, log.endOffsetForEpoch(diverging.epoch()), log.logEndOffset(), state.offset());
@@ -213,11 +221,10 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
                 diverging.epoch(),
                 diverging.endOffset());
         ownLog(partition, state).truncateTo(offset);
+        FetchState next = state.atEndOf(log);
+        noteProgress(partition, next, data);
         return pausedIfStuck(
-                partition,
-                state,
-                state.atEndOf(log),
-                "the log diverges from the leader's, and truncation made no progress");
+                partition, state, next, "the log diverges from the leader's, and truncation made no progress");
     }
 
     /**

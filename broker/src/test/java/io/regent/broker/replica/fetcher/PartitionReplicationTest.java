@@ -16,6 +16,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.Partition;
+import io.regent.broker.replica.Rejoin.Progress;
 import io.regent.broker.replica.control.PeerServer;
 import io.regent.broker.replica.control.TestBroker;
 import java.nio.ByteBuffer;
@@ -26,6 +27,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -128,6 +130,47 @@ class PartitionReplicationTest {
 
         assertPaused(replication.apply(partition, next, answer(batch(1, EPOCH + 1, "b"))));
         assertThat(values(partition.log().orElseThrow())).containsExactly("a");
+    }
+
+    @Test
+    void aReplicaThatIsTruncatedToTheHighWatermarkHasCaughtUp() {
+        FetchState next = replication.apply(
+                partition,
+                beginning,
+                answer(batch(0, 3, "a"), batch(1, 3, "b"), batch(2, 3, "c")).setHighWatermark(9));
+
+        next = replication.apply(partition, next, divergesAt(2).setHighWatermark(3));
+        assertThat(progress()).isEqualTo(Progress.BEHIND);
+
+        replication.apply(partition, next, divergesAt(1).setHighWatermark(1));
+        assertThat(progress()).isEqualTo(Progress.CAUGHT_UP);
+    }
+
+    @Test
+    void anIdleReplicaHasCaughtUpEvenIfANewEpochOvertakesItsOnlyResponse() {
+        follower.leaderAndIsr(state(1, EPOCH + 1, 51, List.of(1)));
+        replication.apply(partition, beginning, answer(Errors.NOT_LEADER_OR_FOLLOWER));
+        replication.apply(partition, beginning, divergesAt(0));
+        assertThat(progress()).isEqualTo(Progress.BEHIND);
+
+        assertPaused(replication.apply(partition, beginning, answer()));
+
+        assertThat(progress()).isEqualTo(Progress.CAUGHT_UP);
+    }
+
+    @Test
+    void aReplicaThatAReassignmentRemovesMustStillCatchUp() {
+        follower.leaderAndIsr(state(1, EPOCH + 1, 51, List.of(1)).setRemovingReplicas(List.of(2)));
+
+        assertThat(progress()).isEqualTo(Progress.BEHIND);
+    }
+
+    private static PartitionData divergesAt(long offset) {
+        return answer().setDivergingEpoch(new EpochEndOffset().setEpoch(3).setEndOffset(offset));
+    }
+
+    private Progress progress() {
+        return follower.replicas.partitions().progress(PARTITION);
     }
 
     @Test

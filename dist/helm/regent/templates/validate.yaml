@@ -35,15 +35,19 @@
 {{- $owners := dict "broker.id" "broker.firstId" "node.id" "broker.firstId" "zookeeper.connect" "zookeeper.connect"
   "listeners" "listeners" "advertised.listeners" "listeners and external" "listener.security.protocol.map" "listeners"
   "security.inter.broker.protocol" "listeners" "log.dir" "broker.persistence" "log.dirs" "broker.persistence"
-  "dataDir" "zookeeper.persistence" "clientPort" "tls" "secureClientPort" "tls" }}
+  "inter.broker.listener.name" "listeners" "dataDir" "zookeeper.persistence" "clientPort" "tls" "secureClientPort" "tls" }}
 {{- if $v.racks.enabled }}{{ $_ := set $owners "broker.rack" "racks" }}{{ end }}
 {{- range $key, $value := merge (dict) $v.config $v.zookeeper.config }}
   {{- if hasKey $owners $key }}
     {{- fail (printf "the chart sets the key %s, according to the value %s" $key (get $owners $key)) }}
   {{- else if has $key (list "process.roles" "controller.quorum.voters") }}
     {{- fail (printf "remove the key %s, since Regent has no KRaft mode" $key) }}
-  {{- else if regexMatch "(password|secret|(secret|master|keystore)\\.key|jaas\\.config|admin\\.users)$" $key }}
+  {{- else if regexMatch "(?i)(password|secret|\\.token|(secret|master|keystore|access|api)\\.key|jaas\\.config|admin\\.users|user\\.info)$" $key }}
     {{- fail (printf "the key %s would stand in a ConfigMap: put it into existingConfigSecret" $key) }}
+  {{- else if and (eq $key "regent.node.roles") (eq $v.controllersOnly (contains "broker" (toString $value))) }}
+    {{- fail "regent.node.roles contradicts controllersOnly, which decides whether the pods hold data" }}
+  {{- else if regexMatch `[^\t\n\r -~\x{80}-\x{ffff}]` (toString $value) }}
+    {{- fail (printf "the chart cannot escape a character in the value of %s: put it into existingConfigSecret" $key) }}
   {{- else if and (kindIs "float64" $value) (regexMatch "^-?[0-9]{16}|e" (toJson $value)) }}
     {{- fail (printf "put the value of %s in quotes, since Helm rounds such numbers" $key) }}
   {{- else if and (regexMatch "replication\\.factor$|min\\.(isr|insync\\.replicas)$" $key) (not $v.zookeeper.connect) (gt (int $value) (int $v.broker.replicas)) }}
@@ -58,6 +62,15 @@
   {{- if not (get $v.config "super.users" | nospace | splitList ";" | has (print "User:" $v.sasl.user)) }}
     {{- fail (printf "super.users must contain User:%s, as whom the nodes log in" $v.sasl.user) }}
   {{- end }}
+{{- end }}
+{{- $keys := merge (dict) $v.config (include "regent.nodeDefaults" . | fromYaml) }}
+{{- $mechanism := get $keys "sasl.mechanism.inter.broker.protocol" }}
+{{- if and $v.sasl.existingSecret (not (contains $mechanism (get $keys "sasl.enabled.mechanisms"))) }}
+  {{- fail (printf "sasl.enabled.mechanisms must contain %s, with which the nodes log in" $mechanism) }}
+{{- end }}
+{{- if and (get $keys "authorizer.class.name" | toString | hasSuffix ".AclAuthorizer")
+  (not (or (get $keys "super.users") (get $keys "allow.everyone.if.no.acl.found") $v.existingConfigSecret $v.zookeeper.connect)) }}
+  {{- fail "the authorizer would refuse the nodes themselves: set sasl.existingSecret, or super.users in config" }}
 {{- end }}
 
 {{- /* The rest needs a cluster. Every namespace has this ConfigMap. */}}

@@ -157,7 +157,7 @@ class GuidesIT {
 
         assertThat(hosts.get(2).log(BROKER))
                 .contains("Restricting writes to /brokers")
-                .doesNotContain("not specified", "no effect", "who reaches", "_PASSWORD");
+                .doesNotContain("not specified", "no effect", "is set again", "who reaches", "_PASSWORD");
         assertThat(host1.run("stat -c %a " + SERVER + " " + ENSEMBLE + " /etc/regent/host.p12")
                         .lines())
                 .containsOnly("640");
@@ -245,8 +245,8 @@ class GuidesIT {
         host1.run(backup.block("backup restore"));
         onThreeHosts(host -> host.run(backup.block("start regent\n")));
         onThreeHosts(host -> host.awaitServing(BROKER));
-        host1.run(backup.block("topic alter"));
         host1.run(security.block("regent health"));
+        host1.run(backup.block("topic alter"));
         host1.run(backup.block("backup finish"));
     }
 
@@ -284,7 +284,8 @@ class GuidesIT {
     }
 
     private String securedBroker(GuideHost host) {
-        return plainBroker(host) + security.block("authorizer.class.name");
+        return plainBroker(host).replaceFirst("listener.security.protocol.map=.*", "")
+                + security.block("authorizer.class.name");
     }
 
     private String loginOfAdmin() {

@@ -46,6 +46,7 @@ class StalledDiskTest {
     private static final Duration STALL = Duration.ofSeconds(12);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int IN_FLIGHT = 5;
+    private static final String STARTED = "The broker has started";
     private static final String STALLED = "The log is stalled";
 
     @TempDir
@@ -62,6 +63,7 @@ class StalledDiskTest {
             Process broker = startBroker(cluster, port, output);
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + port));
                     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                await().atMost(TIMEOUT).until(() -> Files.readString(output).contains(STARTED));
                 admin.createTopics(List.of(new NewTopic(PARTITION.topic(), 1, (short) 1)))
                         .all()
                         .get();
@@ -161,6 +163,7 @@ class StalledDiskTest {
                     args[2],
                     "socket.listen.backlog.size",
                     "4096")));
+            System.out.println(STARTED);
             while (System.in.read() >= 0) {
                 LogManager logs = BrokerParts.find(broker, LogManager.class);
                 synchronized (BrokerParts.field(logs.getLog(PARTITION).orElseThrow(), "lock")) {

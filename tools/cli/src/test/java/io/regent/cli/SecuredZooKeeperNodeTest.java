@@ -21,14 +21,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code regent zookeeper} in processes of its own, since its settings become system properties. */
 @Tag("thorough")
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
 class SecuredZooKeeperNodeTest {
 
     private static final String HOST = "127.0.0.1";

@@ -724,6 +724,8 @@ public final class BrokerAssembly {
         listeners.advertise();
         // The registration must be removed before the listeners close, or peers declare this broker dead.
         parts.push("registration", self.registrar());
+        // If this wait came after the removal, the controller would have time to take its own partitions offline.
+        parts.push("record of incidents", controller::stopRecording);
         controller.start();
         server.serve(config.hasBrokerRole() ? router : new ControllerOnlyHandler(router, controller));
         self.metrics().become(BrokerState.RUNNING);

@@ -259,11 +259,16 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         networkThreads.accept(task);
     }
 
+    /** Stores the last steps of an incident, and waits briefly for ZooKeeper. Further calls do not wait. */
+    public void stopRecording() {
+        recorder.ifPresent(IncidentRecorder::close);
+    }
+
     /** Resigns if this node is the active controller. */
     @Override
     public void close() {
         warmUp.ifPresent(JitWarmUp::close);
-        recorder.ifPresent(IncidentRecorder::close);
+        stopRecording();
         node.close();
     }
 

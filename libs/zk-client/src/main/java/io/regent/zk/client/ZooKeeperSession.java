@@ -29,7 +29,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     private final ZkSettings settings;
     private final ExecutorThread thread;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-    private final CompletableFuture<ZkHandle> firstSession = new CompletableFuture<>();
+    private final CompletableFuture<Void> firstSession = new CompletableFuture<>();
 
     /** Volatile because {@link #executeOnNetworkThread} reads this field outside the session's thread. */
     private volatile SessionKeeper keeper;
@@ -78,13 +78,8 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         try {
             requireValid(settings);
             thread.execute(this::open);
-            ZkHandle first = Refusals.await(
-                    firstSession, settings.connect(), settings.security(), settings.connectionTimeoutMs());
-            if (createsChroot
-                    && !settings.chroot().isEmpty()
-                    && first.read("/")
-                            .get(settings.connectionTimeoutMs(), TimeUnit.MILLISECONDS)
-                            .isEmpty()) {
+            Refusals.await(firstSession, settings.connect(), settings.security(), settings.connectionTimeoutMs());
+            if (createsChroot && !settings.chroot().isEmpty() && !chrootExists()) {
                 Chroot.create(settings);
             }
         } catch (ZkRefusedException e) {
@@ -92,10 +87,9 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
             throw ZkUnreachableException.unusable(settings, e);
         } catch (ExecutionException e) {
             close();
-            ZkFailure failure = ZkFailure.of(e);
-            throw failure.outcomeUnknown()
-                    ? ZkUnreachableException.timedOut(settings)
-                    : ZkUnreachableException.unusable(settings, failure);
+            throw e.getCause() instanceof ZkUnreachableException unreachable
+                    ? unreachable
+                    : ZkUnreachableException.unusable(settings, ZkFailure.of(e));
         } catch (TimeoutException e) {
             close();
             throw ZkUnreachableException.timedOut(settings);
@@ -111,6 +105,13 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
             ready = true;
             handle.ifPresent(present -> announce(listener -> listener.began(present)));
         });
+    }
+
+    /** The read is repeated, since the first connection may end at once. A server older than 3.6 always closes it. */
+    private boolean chrootExists() throws ExecutionException, InterruptedException, TimeoutException {
+        return RetriedCall.call(this, current -> current.read("/"))
+                .get(settings.connectionTimeoutMs(), TimeUnit.MILLISECONDS)
+                .isPresent();
     }
 
     private static void requireValid(ZkSettings settings) {
@@ -271,7 +272,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
 
         @Override
         public void accepted() {
-            firstSession.complete(keeper.handle());
+            firstSession.complete(null);
         }
 
         @Override

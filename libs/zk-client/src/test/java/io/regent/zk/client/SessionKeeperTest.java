@@ -13,6 +13,7 @@ import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Watcher.Event.EventType;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -123,6 +124,16 @@ class SessionKeeperTest {
         awaitReconnect();
         assertKept();
         assertThat(states).containsExactly("suspended", "reconnected");
+    }
+
+    @Test
+    void aSessionOpensAlthoughItsFirstReadLosesTheConnection() throws Exception {
+        proxy.loseNext(OpCode.getData, 1);
+
+        open(10_000);
+
+        assertThat(proxy.losses()).isOne();
+        assertKept();
     }
 
     @Test

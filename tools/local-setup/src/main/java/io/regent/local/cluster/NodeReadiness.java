@@ -78,7 +78,11 @@ public final class NodeReadiness {
     /** Waits until the metadata of each of these brokers has all of them and a controller. */
     public void awaitBrokers(List<NodeName> brokers) {
         for (NodeName broker : brokers) {
-            await(broker, () -> knowsTheCluster(broker, brokers));
+            await(broker, () -> {
+                // A broker would otherwise be blamed for not knowing another one that has exited.
+                brokers.forEach(cluster::requireAlive);
+                return knowsTheCluster(broker, brokers);
+            });
         }
     }
 

@@ -27,6 +27,7 @@ import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
+import io.regent.metadata.znode.IncidentsZnode;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -95,6 +96,17 @@ class IncidentsTest extends PeerFixture {
         deliver(new StoreEvent.SilenceObserved(
                 SilenceReports.NONE,
                 SilenceReportsTest.reports(new PeerWatch.Silent(node, hangs), Set.of(1, 2, 3), Set.of(reporters))));
+    }
+
+    @Test
+    void theRecordStaysReadableAfterATermWhoseElectionWasNotSeen() throws Exception {
+        log = log.with(tracker.saw(new Sighting.Elected(5), 0));
+        log = log.with(tracker.saw(new Sighting.TermEnded(), 1));
+        log = log.with(tracker.saw(new Sighting.Loaded(), 2));
+        log = log.with(tracker.saw(new Sighting.Elected(9), 3));
+
+        assertThat(log.incidents().getLast().steps()).extracting(Step::stage).contains(Stage.LOADED);
+        assertThat(IncidentsZnode.decode(IncidentsZnode.encode(log))).isEqualTo(log);
     }
 
     @Test

@@ -30,7 +30,8 @@ public final class IncidentTracker {
     /** How long a standby holds the steps of a node whose verdict is over. An election takes far less. */
     private static final long HELD_MS = 120_000;
 
-    private static final int NO_TERM = -1;
+    /** Below the first controller epoch. A step gets it if its election was not seen, and must remain storable. */
+    private static final int NO_TERM = 0;
 
     private final int nodeId;
     private final Map<Integer, BrokerRegistration> nodes = new TreeMap<>();

@@ -3,6 +3,7 @@ package io.regent.migration;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import io.regent.admin.config.SecretKeys;
+import io.regent.broker.plugin.ClassPath;
 import io.regent.common.Printable;
 import io.regent.local.node.KafkaLibraries;
 import io.regent.local.node.RegentJvm;
@@ -59,6 +60,11 @@ public final class InstalledKafka {
 
     /** @param properties the text of the node's new file */
     public void check(String properties, int node, Snapshot snapshot, StepReport report) throws IOException {
+        List<Path> foreign = ForeignJars.find(libraries, ClassPath.parse(System.getenv("CLASSPATH")));
+        if (!foreign.isEmpty()) {
+            foreign.forEach(jar -> report.add(Problem.KAFKA_MIXED, jar + " (beside " + this + ")"));
+            return;
+        }
         Optional<Kafka4Release> release =
                 Kafka4Release.parse(libraries.version()).filter(Kafka4Release::isAccepted);
         if (release.isEmpty()) {

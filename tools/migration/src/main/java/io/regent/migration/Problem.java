@@ -60,6 +60,10 @@ public enum Problem {
             "The cluster cannot move safely to this Kafka",
             "Install Apache Kafka " + Kafka4Release.OLDEST
                     + " or a newer 4.x. Older releases can lose records in this move."),
+    KAFKA_MIXED(
+            Level.ERROR,
+            "These jars have classes of another release of Kafka",
+            "Set CLASSPATH as for Kafka 4, and unpack Kafka 4 into an empty directory."),
     PASSWORD_UNDECRYPTABLE(
             Level.ERROR,
             "No password.encoder.secret that was given decrypts these settings",

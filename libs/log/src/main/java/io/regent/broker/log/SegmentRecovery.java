@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks every batch of a segment, rebuilds its indexes, and truncates it at the first invalid batch. The result is
  * that of {@link LogSegment#recover}, which needs two system calls for each batch; this class reads large chunks, and
- * maps no index. Used once, by the thread that loads the log. It flushes nothing.
+ * maps no index. Used once, by the thread that loads the log. It flushes no records.
  */
 final class SegmentRecovery {
     private static final int CHUNK_BYTES = 256 * 1024;
@@ -89,6 +89,8 @@ final class SegmentRecovery {
         Files.deleteIfExists(index);
         try {
             Result result = writeIndexes(unfinished.toFile());
+            // A power cut could otherwise keep the new name and lose the aborted transactions.
+            segment.txnIndex().flush();
             Files.move(unfinished, index, StandardCopyOption.ATOMIC_MOVE);
             return result;
         } finally {

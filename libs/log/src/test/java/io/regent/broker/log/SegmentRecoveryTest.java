@@ -20,13 +20,18 @@ import java.util.TreeMap;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.EndTransactionMarker;
+import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.storage.internals.log.AbortedTxn;
+import org.apache.kafka.storage.internals.log.LazyIndex;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.TransactionIndex;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,6 +65,39 @@ class SegmentRecoveryTest {
             recoverWithKafka(kafkas);
 
             assertThat(files(ours.dir)).as("seed " + seed).isEqualTo(files(kafkas.dir));
+        }
+    }
+
+    @Test
+    void abortedTransactionsAreFlushedBeforeARebuildCountsAsComplete() throws IOException {
+        LogFixture fixture = crashed("rebuilt", segment(new Random(0), Damage.NONE));
+        File offsetIndex = LogFileUtils.offsetIndexFile(fixture.dir, 0);
+        List<AbortedTxn> flushedInTime = new ArrayList<>();
+        TransactionIndex aborted = new TransactionIndex(0, LogFileUtils.transactionIndexFile(fixture.dir, 0)) {
+            @Override
+            public void flush() {
+                if (!offsetIndex.exists()) {
+                    flushedInTime.addAll(allAbortedTxns());
+                }
+            }
+        };
+        int indexBytes = config().maxIndexSize;
+        try (LogSegment segment = new LogSegment(
+                FileRecords.open(LogFileUtils.logFile(fixture.dir, 0)),
+                LazyIndex.forOffset(offsetIndex, 0, indexBytes),
+                LazyIndex.forTime(LogFileUtils.timeIndexFile(fixture.dir, 0), 0, indexBytes),
+                aborted,
+                0,
+                config().indexInterval,
+                0,
+                fixture.time)) {
+            var producers = new ProducerStates(LogDirNames.parse(fixture.dir), fixture.dir, fixture.environment);
+            LogEpochs epochs = LogEpochs.open(fixture.dir, List.of(), fixture.environment, false);
+
+            new SegmentRecovery(segment, config().indexInterval, producers, epochs).runRepeatably();
+
+            assertThat(offsetIndex).exists();
+            assertThat(flushedInTime).isNotEmpty().isEqualTo(aborted.allAbortedTxns());
         }
     }
 

@@ -10,10 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Suspects {
 
     /**
-     * How long a node stays suspect. By then a dead node has been replaced, or the failover takes a whole session
-     * timeout, which is too long to wait.
+     * How long a node stays suspect. By then a dead node has been replaced even in a large or slow cluster, or the
+     * failover takes a whole session timeout, which is too long to wait. With a shorter time, a broker would end the
+     * wait of its clients early, and send them to the dead node.
      */
-    static final long FRESH_MS = 1_000;
+    static final long FRESH_MS = 2_000;
 
     /** Bounded by the number of nodes ever watched. */
     private final Map<Integer, Long> sinceMs = new ConcurrentHashMap<>();

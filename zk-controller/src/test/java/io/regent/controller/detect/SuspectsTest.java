@@ -9,6 +9,13 @@ class SuspectsTest {
     private final Suspects suspects = new Suspects();
 
     @Test
+    void aNodeStaysSuspectDuringAFailoverOfMoreThanASecond() {
+        suspects.add(2, 1_000);
+
+        assertThat(suspects.contains(2, 2_900)).isTrue();
+    }
+
+    @Test
     void aNodeIsSuspectForAMoment() {
         suspects.add(2, 1_000);
 

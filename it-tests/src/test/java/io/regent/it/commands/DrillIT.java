@@ -143,8 +143,8 @@ class DrillIT {
         theClusterHealsFromEachFaultAndLosesNothing("slow-zookeeper", directory);
     }
 
-    /** The drill's exit code judges the plan, the broker, the throttles and the rate. */
-    @Tag("thorough")
+    /** The drill's exit code judges the plan, the broker, the throttles and the rate, which a busy machine misses. */
+    @Tag("long")
     @Test
     void aDrainEndsAtItsRateThoughTheControllerIsKilledTwice() throws Exception {
         String report =

@@ -131,6 +131,7 @@ final class ServerMonitor implements Runnable {
 
     private void endWait() {
         waitedTicks = 0;
+        moves.resetAttempts();
         evidence = new ServerEvidence(servers.all());
         servers.skip(evidence.silent());
     }
@@ -188,6 +189,9 @@ final class ServerMonitor implements Runnable {
     private void leaveIfFailed(Connection connection, boolean stalled) {
         InetSocketAddress server = connection.server();
         boolean isObsolete = stalled && !connection.established() && servers.hasReplaced(server);
+        if (isObsolete) {
+            moves.resetAttempts();
+        }
         Optional<String> reason = isObsolete
                 ? Optional.of("does not respond, and its name has another address now")
                 : evidence.reasonToLeave(server);

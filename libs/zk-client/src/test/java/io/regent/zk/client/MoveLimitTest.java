@@ -22,9 +22,19 @@ class MoveLimitTest {
     }
 
     @Test
-    void attemptsToConnectAreNeitherLimitedNorCounted() {
+    void aThirdAttemptInARowKeepsItsTimeToComplete() {
+        assertThat(limit.tryLeave(attempt(1), 0)).isTrue();
+        assertThat(limit.tryLeave(attempt(2), 1_000)).isTrue();
+
+        assertThat(limit.tryLeave(attempt(3), 2_000)).isFalse();
+        assertThat(limit.tryLeave(attempt(4), 60_000)).isFalse();
+    }
+
+    @Test
+    void attemptsBetweenSuccessesAreNeitherLimitedNorCounted() {
         for (int number = 1; number <= 10; number++) {
             assertThat(limit.tryLeave(attempt(number), 0)).isTrue();
+            limit.resetAttempts();
         }
 
         assertThat(limit.tryLeave(established(11), 0)).isTrue();

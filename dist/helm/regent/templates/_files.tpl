@@ -38,7 +38,7 @@ regent.admin.listener: 0.0.0.0:9600
 {{- if .Values.sasl.existingSecret }}
 sasl.enabled.mechanisms: PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
 sasl.mechanism.inter.broker.protocol: PLAIN
-{{- if get .Values.config "authorizer.class.name" }}
+{{- if get (default dict .Values.config) "authorizer.class.name" }}
 super.users: User:{{ .Values.sasl.user }}
 {{- end }}
 {{- end }}

@@ -22,7 +22,7 @@ spec:
   template:
     metadata:
       labels: {{ $labels }}
-      annotations: {{ merge (dict) $values.podAnnotations $annotations | toJson }}
+      annotations: {{ merge (dict) (default dict $values.podAnnotations) $annotations | toJson }}
     spec:
       {{- include "regent.pod" (list $ $component $values) | nindent 6 }}
           command: [/chart/start-{{ $isNode | ternary "node" "zookeeper" }}]

@@ -1,5 +1,6 @@
 {{- /* Refuses what cannot work, where values.schema.json cannot say why. This file renders nothing. */}}
 {{- $v := .Values }}
+{{- $config := default dict $v.config }}
 {{- $name := include "regent.fullname" . }}
 {{- if not (regexMatch "^[a-z]([a-z0-9-]*[a-z0-9])?$" $name) }}
   {{- fail (printf "%s cannot name a Service: set fullnameOverride to a letter followed by letters, digits and hyphens" $name) }}
@@ -37,7 +38,8 @@
   "security.inter.broker.protocol" "listeners" "log.dir" "broker.persistence" "log.dirs" "broker.persistence"
   "inter.broker.listener.name" "listeners" "dataDir" "zookeeper.persistence" "clientPort" "tls" "secureClientPort" "tls" }}
 {{- if $v.racks.enabled }}{{ $_ := set $owners "broker.rack" "racks" }}{{ end }}
-{{- range $key, $value := merge (dict) $v.config $v.zookeeper.config }}
+{{- if $v.metrics.enabled }}{{ $_ := set $owners "regent.admin.listener" "metrics" }}{{ end }}
+{{- range $key, $value := merge (dict) $config (default dict $v.zookeeper.config) }}
   {{- if hasKey $owners $key }}
     {{- fail (printf "the chart sets the key %s, according to the value %s" $key (get $owners $key)) }}
   {{- else if has $key (list "process.roles" "controller.quorum.voters") }}
@@ -54,16 +56,16 @@
     {{- fail (printf "%s is %v, but broker.replicas is only %v" $key $value $v.broker.replicas) }}
   {{- end }}
 {{- end }}
-{{- $maxId := get $v.config "reserved.broker.max.id" | default 1000 | int64 }}
+{{- $maxId := get $config "reserved.broker.max.id" | default 1000 | int64 }}
 {{- if gt (add $v.broker.firstId $v.broker.replicas -1) $maxId }}
   {{- fail (printf "ids above %d are reserved: lower broker.firstId, or raise reserved.broker.max.id in config" $maxId) }}
 {{- end }}
-{{- if and $v.sasl.existingSecret (get $v.config "super.users") }}
-  {{- if not (get $v.config "super.users" | nospace | splitList ";" | has (print "User:" $v.sasl.user)) }}
+{{- if and $v.sasl.existingSecret (get $config "super.users") }}
+  {{- if not (get $config "super.users" | nospace | splitList ";" | has (print "User:" $v.sasl.user)) }}
     {{- fail (printf "super.users must contain User:%s, as whom the nodes log in" $v.sasl.user) }}
   {{- end }}
 {{- end }}
-{{- $keys := merge (dict) $v.config (include "regent.nodeDefaults" . | fromYaml) }}
+{{- $keys := merge (dict) $config (include "regent.nodeDefaults" . | fromYaml) }}
 {{- $mechanism := get $keys "sasl.mechanism.inter.broker.protocol" }}
 {{- if and $v.sasl.existingSecret (not (contains $mechanism (get $keys "sasl.enabled.mechanisms"))) }}
   {{- fail (printf "sasl.enabled.mechanisms must contain %s, with which the nodes log in" $mechanism) }}
@@ -97,6 +99,8 @@
       {{- end }}
       {{- if or (gt $count (int $values.replicas)) (and $count (eq $component "zookeeper") (lt $count (int $values.replicas))) }}
         {{- fail (printf "the volume claims %s* are from an earlier cluster: set %s.replicas=%d, or delete those whose data you do not need" $prefix $component $count) }}
+      {{- else if and (eq $component "zookeeper") (not $count) $v.sasl.existingSecret (hasPrefix "SCRAM" $mechanism) }}
+        {{- fail "a new ZooKeeper has no users of SCRAM: let the nodes log in with PLAIN until you have added theirs" }}
       {{- end }}
     {{- end }}
   {{- end }}

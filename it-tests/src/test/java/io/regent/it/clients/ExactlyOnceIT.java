@@ -28,8 +28,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The programs by which Apache Kafka tests exactly once, while brokers and their own instances are killed in turn. */
 @Tag("thorough")
@@ -60,9 +58,18 @@ class ExactlyOnceIT {
         admin = cluster.admin();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"streams-3.9", "clients-4"})
-    void kafkaStreamsDeliversEachRecordOnce(String peer) throws Exception {
+    @Test
+    void kafkaStreams4DeliversEachRecordOnce() throws Exception {
+        kafkaStreamsDeliversEachRecordOnce("clients-4");
+    }
+
+    @Tag("long")
+    @Test
+    void kafkaStreams39DeliversEachRecordOnce() throws Exception {
+        kafkaStreamsDeliversEachRecordOnce("streams-3.9");
+    }
+
+    private void kafkaStreamsDeliversEachRecordOnce(String peer) throws Exception {
         for (String topic : List.of("data", "echo", "min", "sum", "repartition", "max", "cnt")) {
             cluster.create(new NewTopic(topic, 3, (short) 3));
         }

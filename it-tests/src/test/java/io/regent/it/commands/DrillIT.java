@@ -186,7 +186,7 @@ class DrillIT {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("long")
     void recordsThatAllReplicasLoseAreNotBlamedOnTheFailover() throws Exception {
         PeerProcess.Result result = PeerProcess.run(
                 PeerProcess.regentCommand(
@@ -207,7 +207,7 @@ class DrillIT {
 
     /** ZooKeeper elects another leader only if the cut also silences the ports between its servers. */
     @Test
-    @Tag("thorough")
+    @Tag("long")
     void withoutNamespacesProxiesCutOffAHostWithZooKeepersLeader() throws Exception {
         List<String> command = PeerProcess.regentCommand(
                 List.of("-Dregent.no.namespaces=true"),

@@ -74,6 +74,7 @@ class SecuredLocalClusterIT {
                 .contains("controller: 1");
     }
 
+    @Tag("long")
     @Test
     void itSurvivesAKillAndARestartAndADrillNeedsItsCommandConfig() throws Exception {
         up(2);

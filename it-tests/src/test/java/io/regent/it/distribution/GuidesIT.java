@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows the guides in a user's order, on one cluster, with the commands and files of the pages. {@link GuideHost}
  * says what is replaced. The upgrade installs the same build again; dist/test-upgrades starts from released ones.
  */
-@Tag("thorough")
+@Tag("long")
 @EnabledOnOs(OS.LINUX)
 class GuidesIT {
     private static final String BROKER = "regent";

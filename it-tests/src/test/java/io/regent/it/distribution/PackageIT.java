@@ -150,6 +150,7 @@ class PackageIT {
         }
     }
 
+    @Tag("long")
     @Test
     void aFirstClusterDoesNotWaitForTheArchiveAndThePackageRunsWithItAfterAMove(@TempDir Path own) throws Exception {
         UnpackedPackage before = UnpackedPackage.in(own, "before");

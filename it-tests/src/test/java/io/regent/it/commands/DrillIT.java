@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.local.cluster.NodeName;
 import io.regent.local.process.NodeProcess;
 import io.regent.local.process.ProcessTable;
 import java.io.BufferedReader;
@@ -265,6 +266,29 @@ class DrillIT {
                 .until(() -> nodes.stream()
                         .noneMatch(node -> ProcessTable.stateOf(node).alive()));
         assertThat(directory).isDirectoryNotContaining("glob:**/regent-*");
+    }
+
+    /** The command ends just before the broker dies, as one does that kills through another host. */
+    @Tag("long")
+    @Test
+    void writesBeforeTheEffectOfASlowKillCommandAreNoRecovery() throws Exception {
+        try (ItCluster own = ItCluster.start(3, Map.of())) {
+            long pid = own.local().pidOf(NodeName.broker(2));
+
+            String report = PeerProcess.regent(
+                    "drill",
+                    "--bootstrap=" + own.bootstrap(),
+                    "--victim=2",
+                    "--kill-command=sleep 3; (sleep 0.3; kill -9 " + pid + ") >/dev/null 2>&1 &",
+                    "--pause=1",
+                    "--expect=60000",
+                    NO_APPLICATIONS);
+
+            assertThat(report.lines().filter(line -> line.matches(".* ms +(noticed|writable) .*")))
+                    .first()
+                    .asString()
+                    .contains("noticed");
+        }
     }
 
     private static String sessionTimeout(int timeoutMs) {

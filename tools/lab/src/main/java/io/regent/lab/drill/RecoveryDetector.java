@@ -43,6 +43,9 @@ final class RecoveryDetector {
     private final List<Integer> interrupted;
     private final Set<Integer> markedWritable = new HashSet<>();
 
+    /** A detector is created once the fault is complete. A user's command may need seconds until it kills. */
+    private final long injectedNanos = System.nanoTime();
+
     /** @param interrupted the partitions that the victims led */
     RecoveryDetector(
             DrillContext context,
@@ -74,7 +77,7 @@ final class RecoveryDetector {
         boolean writable = switch (effect) {
             // A dying process may still acknowledge a write or two.
             case DEATH ->
-                (timeline.reached(Stage.NOTICED) || now - timeline.killedNanos() > NOTICE_NANOS)
+                (timeline.reached(Stage.NOTICED) || now - injectedNanos > NOTICE_NANOS)
                         && markWritable(seen.orElse(null));
             case SILENCE -> {
                 seen.ifPresent(this::writeToNewLeaders);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The compare command without a subcommand, and the workloads of {@code compare traffic}. */
+/** The compare command without a subcommand, {@code compare groups}, and the workloads of {@code compare traffic}. */
 @Tag("long")
 class CompareIT {
     @TempDir
@@ -98,6 +98,31 @@ class CompareIT {
         });
         assertThat(workload.at("/ratios/cpuMicros").asDouble()).isPositive();
         assertThat(temporary).isEmptyDirectory();
+    }
+
+    @Test
+    void theBeansOfALargeTopicDoNotCountAsTheMemoryOfItsGroup() throws Exception {
+        Path json = directory.resolve("figures.json");
+        NodeArguments.use();
+
+        PeerProcess.run(
+                        PeerProcess.regentCommand(
+                                List.of(),
+                                "compare",
+                                "groups",
+                                "--members=2",
+                                "--partitions=3000",
+                                "--groups=2",
+                                "--hold=5",
+                                "--json=" + json,
+                                "--kraft-home=" + PeerProcess.libraries("kafka-4")),
+                        "")
+                .succeeded();
+
+        // The beans of 3,000 partitions take over 20 MB.
+        JsonNode regent = new ObjectMapper().readTree(json.toFile()).get(0);
+        assertThat(regent.get("name").asText()).isEqualTo("Regent");
+        assertThat(regent.at("/addedHeapKb/0").asLong(Long.MAX_VALUE)).isLessThan(10_000);
     }
 
     @Test

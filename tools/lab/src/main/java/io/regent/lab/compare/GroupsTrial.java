@@ -7,9 +7,11 @@ import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.group.GroupCrowd;
 import io.regent.lab.node.KafkaClients;
 import io.regent.lab.node.NodeBeans;
+import io.regent.lab.node.Waiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -52,7 +54,7 @@ final class GroupsTrial {
         try (OwnCluster cluster = system.start(ONE_BROKER, line -> {});
                 NodeBeans beans = NodeBeans.of(cluster.brokerPids().getFirst());
                 GroupCrowd crowd = new GroupCrowd()) {
-            prepare(cluster.clients(), shape);
+            prepare(cluster.clients(), beans, shape);
             long heapBefore = beans.liveHeapBytes();
             Uninterruptibles.sleepUninterruptibly(REST);
             long cpuBefore = cluster.brokersCpuMs();
@@ -70,7 +72,7 @@ final class GroupsTrial {
         }
     }
 
-    private static void prepare(KafkaClients clients, GroupCrowd.Shape shape) {
+    private static void prepare(KafkaClients clients, NodeBeans beans, GroupCrowd.Shape shape) {
         int timeoutMs = (int) TOPIC_TIMEOUT.toMillis();
         try (Admin admin = clients.admin(Map.of("default.api.timeout.ms", timeoutMs, "request.timeout.ms", timeoutMs));
                 GroupCrowd crowd = new GroupCrowd()) {
@@ -85,9 +87,23 @@ final class GroupsTrial {
                     .collect(Collectors.toMap(
                             number -> new TopicPartition(shape.topic(), number), number -> OffsetSpec.latest()));
             KafkaClients.await(admin.listOffsets(all).all(), "read the offsets of " + shape.topic(), TOPIC_TIMEOUT);
+            awaitBeans(beans, shape);
             // The warm-up comes last. Its members would otherwise retry while the logs are created, and the
             // broker that takes longer for that would begin the measurement with more of its code compiled.
             crowd.join(clients, WARM_UP);
+        }
+    }
+
+    /** Regent registers the beans of many partitions in the background, which would count as a cost of the groups. */
+    private static void awaitBeans(NodeBeans beans, GroupCrowd.Shape shape) {
+        for (String gauge :
+                List.of("kafka.log:type=Log,name=Size", "kafka.cluster:type=Partition,name=ReplicasCount")) {
+            String pattern = gauge + ",topic=" + shape.topic() + ",partition=*";
+            Waiting.untilNo(
+                    TOPIC_TIMEOUT,
+                    () -> beans.matching(NodeBeans.name(pattern)).size() < shape.partitions()
+                            ? Optional.of("the broker has not registered all beans " + pattern)
+                            : Optional.empty());
         }
     }
 }

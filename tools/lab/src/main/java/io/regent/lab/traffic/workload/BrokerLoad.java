@@ -2,6 +2,7 @@ package io.regent.lab.traffic.workload;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.lab.drill.system.OwnCluster;
+import io.regent.lab.node.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

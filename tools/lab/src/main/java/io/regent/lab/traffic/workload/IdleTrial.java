@@ -2,6 +2,7 @@ package io.regent.lab.traffic.workload;
 
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.ProcessMemory;
+import io.regent.lab.node.Waiting;
 import io.regent.lab.report.Numbers;
 import io.regent.local.process.ProcessTable;
 import java.time.Duration;

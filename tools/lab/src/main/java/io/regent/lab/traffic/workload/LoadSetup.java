@@ -3,6 +3,7 @@ package io.regent.lab.traffic.workload;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.lab.node.KafkaClients;
+import io.regent.lab.node.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -4,6 +4,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.KafkaClients;
+import io.regent.lab.node.Waiting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

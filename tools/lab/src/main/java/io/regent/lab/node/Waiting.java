@@ -1,4 +1,4 @@
-package io.regent.lab.traffic.workload;
+package io.regent.lab.node;
 
 import io.regent.admin.common.CommandFailure;
 import java.time.Duration;
@@ -6,16 +6,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Waits for what brokers do in the background. Any thread. */
-final class Waiting {
+public final class Waiting {
     /** Kafka may need minutes to create or delete thousands of replicas on a busy machine. */
-    static final Duration FOR_TOPICS = Duration.ofMinutes(5);
+    public static final Duration FOR_TOPICS = Duration.ofMinutes(5);
 
     private static final Duration POLL = Duration.ofMillis(50);
 
     private Waiting() {}
 
     /** @throws CommandFailure with the obstacle, if there is still one after the timeout */
-    static void untilNo(Duration timeout, Supplier<Optional<String>> obstacle) {
+    public static void untilNo(Duration timeout, Supplier<Optional<String>> obstacle) {
         long startNanos = System.nanoTime();
         for (Optional<String> found = obstacle.get(); found.isPresent(); found = obstacle.get()) {
             if (System.nanoTime() - startNanos >= timeout.toNanos()) {
@@ -25,7 +25,7 @@ final class Waiting {
         }
     }
 
-    static void pause(Duration time) {
+    public static void pause(Duration time) {
         try {
             Thread.sleep(time);
         } catch (InterruptedException e) {

@@ -30,6 +30,7 @@ final class GroupsTrial {
     private static final GroupCrowd.Shape WARM_UP = new GroupCrowd.Shape("warm-up", 1, 500, 1);
 
     private static final Duration TOPIC_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration BEANS_POLL = Duration.ofSeconds(2);
 
     /** Time for the broker to finish compiling and collecting after the preparation. */
     private static final Duration REST = Duration.ofSeconds(2);
@@ -101,6 +102,7 @@ final class GroupsTrial {
             String pattern = gauge + ",topic=" + shape.topic() + ",partition=*";
             Waiting.untilNo(
                     TOPIC_TIMEOUT,
+                    BEANS_POLL,
                     () -> beans.matching(NodeBeans.name(pattern)).size() < shape.partitions()
                             ? Optional.of("the broker has not registered all beans " + pattern)
                             : Optional.empty());

@@ -16,12 +16,17 @@ public final class Waiting {
 
     /** @throws CommandFailure with the obstacle, if there is still one after the timeout */
     public static void untilNo(Duration timeout, Supplier<Optional<String>> obstacle) {
+        untilNo(timeout, POLL, obstacle);
+    }
+
+    /** The same with a given pause between two checks, for a check that burdens the brokers. */
+    public static void untilNo(Duration timeout, Duration poll, Supplier<Optional<String>> obstacle) {
         long startNanos = System.nanoTime();
         for (Optional<String> found = obstacle.get(); found.isPresent(); found = obstacle.get()) {
             if (System.nanoTime() - startNanos >= timeout.toNanos()) {
                 throw new CommandFailure(found.get());
             }
-            pause(POLL);
+            pause(poll);
         }
     }
 

@@ -146,6 +146,7 @@ class DrillIT {
 
     /** The drill's exit code judges the plan, the broker, the throttles and the rate, which a busy machine misses. */
     @Tag("long")
+    @Tag("alone")
     @Test
     void aDrainEndsAtItsRateThoughTheControllerIsKilledTwice() throws Exception {
         String report =
@@ -159,6 +160,7 @@ class DrillIT {
     }
 
     @Tag("long")
+    @Tag("alone")
     @Test
     void aSecuredClusterIsDrainedTwiceAndThenLosesItsLastBroker(@TempDir Path directory) throws Exception {
         Path plan = Files.writeString(

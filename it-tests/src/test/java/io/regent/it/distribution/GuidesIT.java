@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * says what is replaced. The upgrade installs the same build again; dist/test-upgrades starts from released ones.
  */
 @Tag("long")
+@Tag("alone")
 @EnabledOnOs(OS.LINUX)
 class GuidesIT {
     private static final String BROKER = "regent";

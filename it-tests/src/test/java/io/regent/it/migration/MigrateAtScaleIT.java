@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * runs no broker.
  */
 @Tag("long")
+@Tag("alone")
 class MigrateAtScaleIT {
     private static final int PARTITIONS = 200_000;
     private static final int PARTITIONS_PER_TOPIC = 50;

@@ -126,6 +126,7 @@ class PlansOverKafkaIT {
     /** No move begins while both controllers are starting, so only a quick machine reaches the rate. */
     @Test
     @Tag("long")
+    @Tag("alone")
     void aDrainReachesItsRateThoughTheControllerIsKilledTwice() throws Exception {
         assertThat(drainWithTwoKills()).isCloseTo(DRAIN_RATE, Percentage.withPercentage(20));
     }

@@ -113,6 +113,8 @@
                 <configuration>
                   <groups>alone</groups>
                   <forkCount>1</forkCount>
+                  <!-- One JVM for all classes would report them as one. -->
+                  <reuseForks>false</reuseForks>
                   <reportNameSuffix>alone</reportNameSuffix>
                   <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-alone.xml</summaryFile>
                 </configuration>

@@ -81,16 +81,17 @@ final class ControllerTrial {
                     () -> new StandbyTrial(bed, samples, takeovers)
                             .run(bed.broker(Catalog.LEADERS - 1), bed.broker(Catalog.LEADERS)));
         }
-        samples.add(ControllerFigure.PEAK, peakMb());
+        addPeakMemory(ControllerFigure.PEAK);
         if (bed.settings().powerCut()) {
             takeovers.cutPower();
             timed("return after a power cut", takeovers::returnAfterPowerCut);
-            samples.add(ControllerFigure.POWER_CUT_PEAK, peakMb());
+            addPeakMemory(ControllerFigure.POWER_CUT_PEAK);
         }
     }
 
-    private double peakMb() {
-        return ProcessMemory.peakKb(bed.nodes().pidOf(bed.controller())) / KB_PER_MB;
+    private void addPeakMemory(ControllerFigure figure) {
+        ProcessMemory.peakKb(bed.nodes().pidOf(bed.controller()))
+                .ifPresent(peakKb -> samples.add(figure, peakKb / KB_PER_MB));
     }
 
     private void round(int round) {

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Reads a process's resident memory, current and peak, from the operating system.
@@ -20,29 +21,29 @@ public final class ProcessMemory {
     private ProcessMemory() {}
 
     /**
-     * Resident memory in units of 1024 bytes.
+     * Resident memory in units of 1024 bytes. Without Linux's {@code /proc}, it comes from {@code ps}.
      *
      * @throws CommandFailure when the system does not provide it
      */
     public static long residentKb(long pid) {
-        Path status = status(pid);
+        OptionalLong resident = fromProc(pid, RESIDENT);
         try {
-            return Files.isReadable(status) ? parse(lines(status), RESIDENT) : fromPs(pid);
+            return resident.isPresent() ? resident.getAsLong() : fromPs(pid);
         } catch (IOException | NumberFormatException e) {
             throw new CommandFailure("cannot read the memory of process " + pid + ": " + e.getMessage(), e);
         }
     }
 
-    /**
-     * The peak of resident memory in units of 1024 bytes.
-     *
-     * @throws CommandFailure when the system is not Linux
-     */
-    public static long peakKb(long pid) {
+    /** The peak of resident memory in units of 1024 bytes; empty without Linux's {@code /proc}. */
+    public static OptionalLong peakKb(long pid) {
+        return fromProc(pid, PEAK);
+    }
+
+    private static OptionalLong fromProc(long pid, String key) {
         try {
-            return parse(lines(status(pid)), PEAK);
+            return OptionalLong.of(parse(lines(status(pid)), key));
         } catch (IOException | NumberFormatException e) {
-            throw new CommandFailure("cannot read the peak memory of process " + pid + ": " + e.getMessage(), e);
+            return OptionalLong.empty();
         }
     }
 

@@ -23,6 +23,11 @@ class ProcessMemoryTest {
     }
 
     @Test
+    void thePeakIsLeftOutForAProcessThatProcDoesNotList() {
+        assertThat(ProcessMemory.peakKb(Long.MAX_VALUE)).isEmpty();
+    }
+
+    @Test
     void thisVeryProcessHasMemory() {
         long pid = ProcessHandle.current().pid();
         assertThat(ProcessMemory.residentKb(pid)).isGreaterThan(10_000);

@@ -61,7 +61,7 @@ public final class ProcessTable {
 
     private static char letterOf(long pid) {
         try {
-            return Files.isDirectory(PROC.resolve("self")) ? stateInProc(pid) : stateFromPs(pid);
+            return Files.exists(PROC.resolve("self/stat")) ? stateInProc(pid) : stateFromPs(pid);
         } catch (IOException e) {
             return 'X';
         }

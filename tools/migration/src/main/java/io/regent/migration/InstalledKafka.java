@@ -146,13 +146,8 @@ public final class InstalledKafka {
                         classes.toString(), System.getenv().getOrDefault("CLASSPATH", ""), libraries.directory() + "/*")
                 .filter(entry -> !entry.isEmpty())
                 .collect(Collectors.joining(File.pathSeparator));
-        return List.of(
-                RegentJvm.currentJava(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                path,
-                TrialMain.class.getName());
+        return RegentJvm.plainCommand(
+                List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), "-cp", path, TrialMain.class.getName());
     }
 
     private static List<Line> parse(String output) {

@@ -24,13 +24,8 @@ final class HostMemory {
 
     /** Runs a JVM that touches its whole heap and ends. */
     static void touch() {
-        List<String> jvm = List.of(
-                RegentJvm.currentJava(),
-                "-Xms" + SIZE,
-                "-Xmx" + SIZE,
-                "-XX:+UseSerialGC",
-                "-XX:+AlwaysPreTouch",
-                "-version");
+        List<String> jvm = RegentJvm.plainCommand(
+                List.of("-Xms" + SIZE, "-Xmx" + SIZE, "-XX:+UseSerialGC", "-XX:+AlwaysPreTouch"), "-version");
         try {
             var unused = Processes.run(jvm, TIMEOUT);
         } catch (Processes.TimedOutException e) {

@@ -46,10 +46,7 @@ public record KafkaLibraries(Path directory, String version) {
 
     /** The command that runs a main class of these jars on the JVM of this process. */
     public List<String> command(List<String> jvm, String mainClass, String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(RegentJvm.currentJava());
-        command.addAll(jvm);
-        command.addAll(List.of("-cp", directory + "/*", mainClass));
+        List<String> command = new ArrayList<>(RegentJvm.plainCommand(jvm, "-cp", directory + "/*", mainClass));
         command.addAll(List.of(arguments));
         return command;
     }

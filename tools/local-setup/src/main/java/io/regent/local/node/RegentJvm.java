@@ -31,7 +31,7 @@ public final class RegentJvm {
      * @param arguments as for {@code bin/regent}
      */
     public static List<String> command(List<String> jvm, String... arguments) {
-        return commandWith(null, jvm, arguments);
+        return commandWith(null, GarbageCollector.withInherited(jvm), arguments);
     }
 
     /** @param plugins a class path that comes after Regent's, so that the archive still fits; null or empty for none */
@@ -54,6 +54,18 @@ public final class RegentJvm {
             }
         }
         command.add(Home.MAIN_CLASS);
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    /**
+     * The command line of a JVM that runs another program on the Java of this process, without Regent's jars and
+     * options.
+     */
+    public static List<String> plainCommand(List<String> jvm, String... arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(currentJava());
+        command.addAll(GarbageCollector.withInherited(jvm));
         command.addAll(List.of(arguments));
         return command;
     }

@@ -3,6 +3,7 @@ package io.regent.local.node;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -17,12 +18,21 @@ public final class RegentLauncher implements NodeLauncher {
     private final List<String> brokerJvm;
     private final List<String> zooKeeperJvm;
 
+    /** The part of {@link #brokerJvm} that comes from the user. */
+    private final List<String> userHeap;
+
+    private final Map<String, String> environment;
+
     /**
      * Brokers get the heap of {@code REGENT_HEAP_OPTS} or {@code KAFKA_HEAP_OPTS}, or else that of {@code bin/regent
      * broker}.
      */
     public RegentLauncher() {
-        this(fromEnvironment());
+        this(System.getenv());
+    }
+
+    RegentLauncher(Map<String, String> environment) {
+        this(brokerJvmWith(heapIn(environment)), ZOOKEEPER_JVM, heapIn(environment), environment);
     }
 
     /** @param brokerJvm heap and collector of the brokers */
@@ -35,8 +45,15 @@ public final class RegentLauncher implements NodeLauncher {
      * @param zooKeeperJvm heap and collector of the ZooKeeper
      */
     public RegentLauncher(List<String> brokerJvm, List<String> zooKeeperJvm) {
+        this(brokerJvm, zooKeeperJvm, List.of(), System.getenv());
+    }
+
+    private RegentLauncher(
+            List<String> brokerJvm, List<String> zooKeeperJvm, List<String> userHeap, Map<String, String> environment) {
         this.brokerJvm = List.copyOf(brokerJvm);
         this.zooKeeperJvm = List.copyOf(zooKeeperJvm);
+        this.userHeap = userHeap;
+        this.environment = environment;
     }
 
     @Override
@@ -46,38 +63,45 @@ public final class RegentLauncher implements NodeLauncher {
 
     @Override
     public List<String> zooKeeperCommand(Path properties) {
-        return foreground(zooKeeperJvm, "zookeeper", properties);
+        return foreground(zooKeeperJvm, List.of(), "zookeeper", properties);
     }
 
     @Override
     public List<String> brokerCommand(Path properties) {
-        return foreground(brokerJvm, "broker", properties);
+        return foreground(brokerJvm, userHeap, "broker", properties);
     }
 
-    private static List<String> foreground(List<String> jvm, String subcommand, Path properties) {
+    private List<String> foreground(List<String> jvm, List<String> heap, String subcommand, Path properties) {
         Path file = properties.toAbsolutePath();
         List<String> options = new ArrayList<>(jvm);
-        options.addAll(RegentJvm.words(System.getenv("REGENT_JVM_OPTS")));
+        List<String> further = RegentJvm.words(environment.get("REGENT_JVM_OPTS"));
+        options.addAll(further);
+        options.addAll(GarbageCollector.overrides(
+                Stream.concat(heap.stream(), further.stream()).toList(), environment));
         options.add("-Dregent.log.dir=" + file.resolveSibling("logs"));
-        return RegentJvm.commandWith(System.getenv("CLASSPATH"), options, subcommand, file.toString());
+        return RegentJvm.commandWith(environment.get("CLASSPATH"), options, subcommand, file.toString());
     }
 
-    private static List<String> fromEnvironment() {
-        List<String> jvm = new ArrayList<>(BrokerJvm.regentsOwn());
-        jvm.addAll(BrokerJvm.QUICK_COMPILER_ONLY);
-        Stream.of("REGENT_HEAP_OPTS", "KAFKA_HEAP_OPTS")
-                .map(variable -> RegentJvm.words(System.getenv(variable)))
+    private static List<String> heapIn(Map<String, String> environment) {
+        return Stream.of("REGENT_HEAP_OPTS", "KAFKA_HEAP_OPTS")
+                .map(variable -> RegentJvm.words(environment.get(variable)))
                 .filter(heap -> !heap.isEmpty())
                 .findFirst()
-                .ifPresent(heap -> {
-                    // The initial heap in conf/broker.jvm may be larger than the given limit.
-                    jvm.add("-Xms0");
-                    if (heap.stream().anyMatch(option -> option.startsWith("-XX:MaxRAM"))) {
-                        // The JVM ignores a share of the memory if there is a fixed limit.
-                        jvm.removeIf(option -> option.startsWith("-Xmx"));
-                    }
-                    jvm.addAll(heap);
-                });
+                .orElse(List.of());
+    }
+
+    private static List<String> brokerJvmWith(List<String> heap) {
+        List<String> jvm = new ArrayList<>(BrokerJvm.regentsOwn());
+        jvm.addAll(BrokerJvm.QUICK_COMPILER_ONLY);
+        if (!heap.isEmpty()) {
+            // The initial heap in conf/broker.jvm may be larger than the given limit.
+            jvm.add("-Xms0");
+        }
+        if (heap.stream().anyMatch(option -> option.startsWith("-XX:MaxRAM"))) {
+            // The JVM ignores a share of the memory if there is a fixed limit.
+            jvm.removeIf(option -> option.startsWith("-Xmx"));
+        }
+        jvm.addAll(heap);
         return jvm;
     }
 }

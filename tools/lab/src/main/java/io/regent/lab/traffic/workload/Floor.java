@@ -50,10 +50,8 @@ final class Floor implements AutoCloseable {
                         .getCodeSource()
                         .getLocation()
                         .toURI());
-                List<String> command = new ArrayList<>(List.of(
-                        RegentJvm.currentJava(),
-                        "-Xmx128m",
-                        "-XX:+UseSerialGC",
+                List<String> command = new ArrayList<>(RegentJvm.plainCommand(
+                        List.of("-Xmx128m", "-XX:+UseSerialGC"),
                         "-cp",
                         classes.toString(),
                         FloorServer.class.getName(),

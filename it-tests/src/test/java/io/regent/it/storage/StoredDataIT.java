@@ -158,4 +158,38 @@ class StoredDataIT {
             new StoredConsumerGroup(nodes).verify();
         }
     }
+
+    @Tag("thorough")
+    @Test
+    void theLocalClusterOfTheFifthReleaseHasItsRecordsAndIncidentAndTakesItsSavedOffsets() throws Exception {
+        unpack("b5ce2c5c");
+        unpack("b5ce2c5c", "files.zip");
+        String dir = "--dir=" + directory;
+        int port = TestPorts.next();
+        try {
+            assertThat(PeerProcess.regent(
+                            "cluster", "up", dir, "--port=" + port, "--zookeeper-port=" + TestPorts.next()))
+                    .contains("override: offsets.topic.num.partitions=2");
+            new StoredData("127.0.0.1:" + port).verify();
+            StoredFiles files = new StoredFiles(directory);
+            files.verifyIncident();
+            files.verifySavedOffsets();
+        } finally {
+            StoredFiles.regent("cluster", "down", dir);
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void theSilencesAndExportOfTheFifthReleaseAreReadAndItsBackupIsRestored() throws Exception {
+        unpack("b5ce2c5c");
+        unpack("b5ce2c5c", "files.zip");
+        Files.move(directory.resolve("zookeeper/data/version-2"), directory.resolve("zookeeper/version-2"));
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            StoredFiles files = new StoredFiles(directory);
+            StoredFiles.verifySilences(nodes);
+            files.verifyExport();
+            files.verifyBackup(nodes);
+        }
+    }
 }

@@ -12,7 +12,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +30,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,20 +38,23 @@ import org.junit.jupiter.api.io.TempDir;
  * Every MBean that a broker and controller of a released commit registered is there under its name, with its
  * attributes.
  */
+@Tag("thorough")
 class JmxNamesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
     void everyBeanHasItsNameAndItsAttributes(@TempDir Path dir) throws Exception {
+        Tables.Table table = Tables.of(getClass(), "jmx-names.txt").splitting(JmxNamesTest::attributesOf);
+        Set<String> listedKinds =
+                table.lines().stream().map(JmxNamesTest::kindOf).collect(Collectors.toSet());
+        Set<String> leftByOtherTests = beans();
+        table.tolerating(bean -> leftByOtherTests.contains(bean) || listedKinds.contains(kindOf(bean)));
         int tlsPort = TestPorts.next();
         try (EmbeddedBroker broker = new EmbeddedBroker(dir.resolve("logs"), security(dir, tlsPort))) {
             use(broker);
             // Beside a second listener, the broker's rate of connections leaves out the inter-broker listener.
             new Socket(InetAddress.getLoopbackAddress(), tlsPort).close();
-            Awaitility.await()
-                    .atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(attributesOf(beans()))
-                            .containsAll(attributesOf(Tables.lines(getClass(), "jmx-names.txt"))));
+            Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> table.check(beans()));
             ObjectName rates = new ObjectName("kafka.network:name=RequestsPerSec,*");
             assertThat(ManagementFactory.getPlatformMBeanServer().queryNames(rates, null))
                     .as("names in the order that rules of exporters expect")
@@ -60,14 +63,14 @@ class JmxNamesTest {
     }
 
     /** Each attribute with the name of its bean, since a bean may gain attributes. */
-    private static List<String> attributesOf(Collection<String> beans) {
-        return beans.stream()
-                .flatMap(bean -> {
-                    int start = bean.lastIndexOf(' ') + 1;
-                    return Stream.of(bean.substring(start).split(","))
-                            .map(attribute -> bean.substring(0, start) + attribute);
-                })
-                .toList();
+    private static Stream<String> attributesOf(String bean) {
+        int start = bean.lastIndexOf(' ') + 1;
+        return Stream.of(bean.substring(start).split(",")).map(attribute -> bean.substring(0, start) + attribute);
+    }
+
+    /** Removes the values that depend on the run, such as which requests were sent and which errors they got. */
+    private static String kindOf(String bean) {
+        return bean.replaceAll("\\b(request|version|error|topic|partition|networkProcessor|listener)=[^, ]*", "$1");
     }
 
     /** Some beans come with the first request of their kind. */

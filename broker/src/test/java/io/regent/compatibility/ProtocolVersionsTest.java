@@ -1,7 +1,5 @@
 package io.regent.compatibility;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.testing.Tables;
 import java.io.DataInputStream;
@@ -12,16 +10,20 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client that talked to a released commit finds every request served in every version that was. */
+@Tag("thorough")
 class ProtocolVersionsTest {
 
     @Test
@@ -30,15 +32,18 @@ class ProtocolVersionsTest {
         try (EmbeddedBroker broker = new EmbeddedBroker(dir.resolve("logs"))) {
             served = served(broker);
         }
-        assertThat(Tables.lines(getClass(), "protocol-versions.txt"))
-                .isNotEmpty()
-                .allSatisfy(line -> {
-                    String[] words = line.split(" ", -1);
-                    ApiVersion versions = served.get(words[0]);
-                    assertThat(versions).as(line).isNotNull();
-                    assertThat((int) versions.minVersion()).as(line).isLessThanOrEqualTo(Integer.parseInt(words[1]));
-                    assertThat((int) versions.maxVersion()).as(line).isGreaterThanOrEqualTo(Integer.parseInt(words[2]));
-                });
+        Tables.of(getClass(), "protocol-versions.txt")
+                .splitting(ProtocolVersionsTest::versionsOf)
+                .check(served.entrySet().stream()
+                        .map(api -> api.getKey() + " " + api.getValue().minVersion() + " "
+                                + api.getValue().maxVersion())
+                        .toList());
+    }
+
+    private static Stream<String> versionsOf(String line) {
+        String[] words = line.split(" ", -1);
+        return IntStream.rangeClosed(Integer.parseInt(words[1]), Integer.parseInt(words[2]))
+                .mapToObj(version -> words[0] + " " + version);
     }
 
     /** What the broker advertises, by the request's name. */

@@ -1,7 +1,10 @@
 package io.regent.compatibility;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.BrokerServer;
+import io.regent.broker.ListenerConfig;
+import io.regent.broker.RegentConfigs;
+import io.regent.broker.StartupException;
 import io.regent.testing.Signatures;
 import io.regent.testing.Tables;
 import org.junit.jupiter.api.Test;
@@ -11,8 +14,13 @@ import org.junit.jupiter.api.Test;
  */
 class PublicSignaturesTest {
     @Test
-    void everyPublicMemberStillExists() throws ClassNotFoundException {
-        assertThat(Signatures.missing(Tables.lines(getClass(), "public-signatures.txt")))
-                .isEmpty();
+    void thePublicMembersAreThoseOfTheTable() {
+        Tables.of(getClass(), "public-signatures.txt")
+                .check(Signatures.of(
+                        BrokerServer.class,
+                        BrokerConfig.class,
+                        ListenerConfig.class,
+                        RegentConfigs.class,
+                        StartupException.class));
     }
 }

@@ -21,7 +21,7 @@ class ServerPropertiesTest {
 
     @Test
     void everyKeyIsKnownAndHasItsDefault() {
-        assertThat(keys()).containsAll(Tables.lines(getClass(), "server-properties.txt"));
+        Tables.of(getClass(), "server-properties.txt").check(keys());
     }
 
     /** Commit 1b3762d never instantiated these plugins. */

@@ -2,6 +2,7 @@ package io.regent.testing;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -10,40 +11,48 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Compares public classes with a table in which each line has the name of a class and one of its supertypes or public
+ * Describes public classes for a table in which each line has the name of a class and one of its supertypes or public
  * members.
  */
 public final class Signatures {
     private Signatures() {}
 
-    /** The lines of the table that no longer hold. */
-    public static List<String> missing(List<String> table) throws ClassNotFoundException {
-        List<String> missing = new ArrayList<>();
-        for (String line : table) {
-            String[] words = line.split(" ", 2);
-            Class<?> type = Class.forName(words[0]);
-            if (!Modifier.isPublic(type.getModifiers()) || !members(type).contains(words[1])) {
-                missing.add(line);
+    /** Returns the lines of those classes that are public, and of their public nested classes. */
+    public static List<String> of(Class<?>... types) {
+        List<String> lines = new ArrayList<>();
+        for (Class<?> type : types) {
+            if (Modifier.isPublic(type.getModifiers())) {
+                members(type).forEach(member -> lines.add(type.getName() + " " + member));
+                lines.addAll(of(type.getDeclaredClasses()));
             }
         }
-        return missing;
+        return lines.stream().sorted().toList();
     }
 
     /** Includes return types and checked exceptions, because callers are compiled against them. */
     private static List<String> members(Class<?> type) {
         return Stream.of(
-                        Stream.of("extends " + type.getGenericSuperclass().getTypeName()),
+                        Stream.ofNullable(type.getGenericSuperclass())
+                                .filter(parent -> !parent.equals(Object.class))
+                                .map(parent -> "extends " + parent.getTypeName()),
                         Arrays.stream(type.getGenericInterfaces()).map(each -> "implements " + each.getTypeName()),
                         Arrays.stream(type.getConstructors()).map(Constructor::toGenericString),
                         Arrays.stream(type.getMethods())
-                                .filter(method -> !method.isSynthetic())
+                                .filter(method -> !method.isSynthetic() && isOwn(method))
                                 .map(Method::toGenericString),
-                        Arrays.stream(type.getFields()).map(Signatures::describe))
+                        Arrays.stream(type.getFields())
+                                .filter(Signatures::isOwn)
+                                .map(Signatures::describe))
                 .flatMap(members -> members)
                 .map(member -> member.replace(type.getName() + ".", "")
                         .replaceAll("\\b(public|final|synchronized) ", "")
                         .replaceAll("\\bjava\\.([a-z]+\\.)+", ""))
                 .toList();
+    }
+
+    /** Members that are inherited from Java or Kafka vary with their versions. The supertype's line covers them. */
+    private static boolean isOwn(Member member) {
+        return member.getDeclaringClass().getName().startsWith("io.regent.");
     }
 
     /** Includes the value of a constant, because the compiler copies it into callers. */

@@ -3,6 +3,7 @@ package io.regent.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.Main;
+import io.regent.testing.Tables;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -25,9 +26,8 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 class PromisedCommandLineTest {
 
     @Test
-    void everyCommandAndOptionIsStillTaken() {
-        assertThat(described())
-                .containsAll(PromisedTable.lines("command-line.txt").toList());
+    void theCommandsAndOptionsAreThoseOfTheTable() {
+        Tables.of(getClass(), "command-line.txt").check(described());
     }
 
     /** A line for each command, with all that it cannot do without, and one for each of its options and parameters. */

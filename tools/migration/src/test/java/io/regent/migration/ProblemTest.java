@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.testing.Tables;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ProblemTest {
     @Test
-    void everyCodeOfAReleasedCommitStillExists() {
-        assertThat(Problem.values())
-                .extracting(Problem::code)
-                .containsAll(Tables.lines(getClass(), "migrate-codes.txt"));
+    void theCodesAreThoseOfTheTable() {
+        Tables.of(getClass(), "migrate-codes.txt")
+                .check(Stream.of(Problem.values()).map(Problem::code).toList());
     }
 
     @Test

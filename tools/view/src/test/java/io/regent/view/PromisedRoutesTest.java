@@ -11,6 +11,8 @@ import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
 import io.regent.controller.election.fitness.Finding;
 import io.regent.controller.loop.status.PastTerm;
+import io.regent.metadata.Incident.Stage;
+import io.regent.metadata.Incident.Step;
 import io.regent.testing.Tables;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -18,13 +20,18 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -70,6 +77,13 @@ class PromisedRoutesTest {
         cluster.brokers.groups.put(
                 "billing", new FakeBrokers.StoredGroup(Map.of(sound, 0L), Map.of("one", List.of(sound))));
         cluster.brokers.failedDisk.add(1);
+        cluster.record(
+                new Step(1_000, Stage.VERDICT, 2, 1, 0, "its connections closed"),
+                new Step(1_020, Stage.ELECTED, 1, 2),
+                new Step(1_060, Stage.LEADERS_MOVED, 1, 2, 4, ""),
+                new Step(1_090, Stage.ANNOUNCED, 1, 2),
+                new Step(5_000, Stage.UNCLEAN_START, 2, 2),
+                new Step(6_000, Stage.IN_SYNC, 1, 2));
         endpoint = new HttpAdminEndpoint()
                 .serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), AdminEndpoint.Protection.NONE);
         endpoint.show(cluster.insight());
@@ -99,14 +113,39 @@ class PromisedRoutesTest {
     }
 
     @Test
-    void everyRouteHasItsStatusAndContentType() {
-        assertThat(Tables.lines(getClass(), "http-routes.txt")).allSatisfy(line -> {
-            String[] words = line.split(" ", 3);
-            Awaitility.await()
-                    .atMost(TIMEOUT)
-                    .pollDelay(Duration.ZERO)
-                    .untilAsserted(() -> assertThat(route(words[0], words[1])).isEqualTo(line));
+    void everyRouteHasItsStatusAndContentType() throws IOException {
+        Tables.Table table = Tables.of(getClass(), "http-routes.txt");
+        Set<List<String>> requests = new LinkedHashSet<>();
+        table.lines().forEach(line -> requests.add(List.of(line.split(" ", 3)).subList(0, 2)));
+        for (String path : pathsInTheSource()) {
+            requests.add(List.of("GET", path));
+            requests.add(List.of("HEAD", path));
+        }
+        Awaitility.await().atMost(TIMEOUT).pollDelay(Duration.ZERO).untilAsserted(() -> {
+            List<String> routes = new ArrayList<>();
+            for (List<String> request : requests) {
+                routes.add(route(request.get(0), request.get(1)));
+            }
+            table.check(routes);
         });
+        assertThat(table.lines())
+                .filteredOn(line -> line.endsWith(" 200 application/json"))
+                .map(line -> line.split("[ ?]", 3)[1])
+                .as("JSON_ROUTES must have each route that serves JSON")
+                .isSubsetOf(JSON_ROUTES.stream()
+                        .map(path -> URI.create(path).getPath())
+                        .toList());
+    }
+
+    /** The server cannot list its routes, so each string in its source that looks like a path counts as one. */
+    private static List<String> pathsInTheSource() throws IOException {
+        List<String> paths = Pattern.compile("\"(/[\\w/.-]*)\"")
+                .matcher(Files.readString(Path.of("src/main/java/io/regent/view/Pages.java")))
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+        assertThat(paths).contains("/metrics", "/cluster");
+        return paths;
     }
 
     @Test
@@ -114,7 +153,9 @@ class PromisedRoutesTest {
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .ignoreException(JsonParseException.class)
-                .untilAsserted(() -> assertThat(fields()).containsAll(Tables.lines(getClass(), "http-json.txt")));
+                .untilAsserted(() -> Tables.of(getClass(), "http-json.txt")
+                        .toleratingUnsettledJson()
+                        .check(fields()));
     }
 
     String route(String method, String path) throws Exception {

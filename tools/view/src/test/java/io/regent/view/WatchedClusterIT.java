@@ -196,13 +196,15 @@ class WatchedClusterIT {
         });
     }
 
+    /** This test runs first, so that the series do not depend on what other tests have done. */
+    @Order(1)
     @Test
     void everyPromisedMetricHasItsNameTypeAndLabels() throws Exception {
         produceWithQuota();
         Awaitility.await()
                 .atMost(SOON)
                 .untilAsserted(
-                        () -> assertThat(series()).containsAll(Tables.lines(getClass(), "prometheus-names.txt")));
+                        () -> Tables.of(getClass(), "prometheus-names.txt").check(series()));
     }
 
     @Test

@@ -82,8 +82,7 @@ class ReportTest {
 
     /** The previous test shows that the manual has the codes of the product. */
     @Test
-    void everyCodeOfAReleasedCommitStillExists() throws IOException {
-        assertThat(matches(ROW, Path.of("../../docs/reference/check.md")))
-                .containsAll(Tables.lines(getClass(), "finding-codes.txt"));
+    void theCodesAreThoseOfTheTable() throws IOException {
+        Tables.of(getClass(), "finding-codes.txt").check(matches(ROW, Path.of("../../docs/reference/check.md")));
     }
 }

@@ -1,9 +1,8 @@
 package io.regent.cli.client;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.regent.cli.client.PromisedJson.check;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
 import io.regent.cli.records.Clients;
@@ -11,7 +10,6 @@ import io.regent.local.cluster.ClusterFiles;
 import io.regent.local.cluster.ClusterState;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.process.NodeProcess;
-import io.regent.testing.Tables;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -53,7 +50,9 @@ class PromisedJsonTest {
     @Test
     @Timeout(600)
     void everyCommandHasItsExitCodeAndItsFields() throws Exception {
-        cluster = new CommandCluster(directory, 3);
+        Map<String, String> acls = Map.of(
+                "authorizer.class.name", "kafka.security.authorizer.AclAuthorizer", "super.users", "User:ANONYMOUS");
+        cluster = new CommandCluster(directory, 3, "", Map.of(1, acls, 2, acls, 3, acls));
         clients = Clients.of(cluster);
         cluster.createTopic(
                 Topic.GROUP_METADATA_TOPIC_NAME, Map.of(), Collections.nCopies(OFFSETS_PARTITIONS, List.of(1)));
@@ -69,7 +68,11 @@ class PromisedJsonTest {
         nodes();
         planning();
         steering();
+
+        aclsQuotasAndSettings();
         stoppedBroker();
+        incidents();
+        backups();
     }
 
     private void topicsAndRecords() throws IOException {
@@ -81,7 +84,7 @@ class PromisedJsonTest {
         eventually("topic describe", () -> clients.run("topic describe orders --json"));
     }
 
-    private void groups() {
+    private void groups() throws IOException {
         Map<String, Object> settings = new HashMap<>(cluster.clientSettings());
         settings.putAll(Map.of("group.id", "billing", "group.instance.id", "one", "auto.offset.reset", "earliest"));
         try (var member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
@@ -91,6 +94,7 @@ class PromisedJsonTest {
             member.commitSync();
             eventually("group list", () -> clients.run("group list --json"));
             eventually("group describe", () -> clients.run("group describe billing --json"));
+            check("group save", clients.run("group save billing --json --out " + directory.resolve("offsets")));
         }
     }
 
@@ -99,6 +103,7 @@ class PromisedJsonTest {
         eventually("topic trim", () -> clients.run("topic trim orders --before end --json"));
         eventually("group reset", () -> clients.run("group reset idle --topic orders --to beginning --execute --json"));
         eventually("group reset, preview", () -> clients.run("group reset idle --to end --json"));
+        eventually("group restore", () -> clients.run("group restore -g idle --json " + directory.resolve("offsets")));
         eventually("group delete", () -> clients.run("group delete idle --json"));
         eventually("replicas elect", () -> clients.run("replicas elect orders --json"));
         eventually("replicas elect --unclean", () -> clients.run("replicas elect --unclean orders:0 --json"));
@@ -174,7 +179,53 @@ class PromisedJsonTest {
         check("replicas release", cluster.run("replicas release 2 --json"));
     }
 
-    private void stoppedBroker() {
+    private void aclsQuotasAndSettings() throws IOException {
+        // The deletions are previews, so that they can be repeated until the broker knows what they delete.
+        String acl = " -u alice -o read -t orders --json";
+        check("acl add", clients.run("acl add --execute" + acl));
+        eventually("acl list", () -> clients.run("acl list --json"));
+        eventually("acl explain", () -> clients.run("acl explain" + acl));
+        eventually("acl delete", () -> clients.run("acl delete" + acl));
+        check("quota set", clients.run("quota set -u alice --producer-byte-rate 1MB --execute --json"));
+        eventually("quota list", () -> clients.run("quota list --json"));
+        eventually("quota delete", () -> clients.run("quota delete -u alice --json"));
+        check("config set", clients.run("config set --broker 1 log.roll.ms=1h --execute --json"));
+        eventually("config describe", () -> clients.run("config describe --broker 1 log.roll.ms --json"));
+        eventually("config delete", () -> clients.run("config delete --broker 1 log.roll.ms --json"));
+    }
+
+    private void incidents() throws IOException {
+        eventually("incidents", () -> cluster.run("incidents --json"));
+        int newest =
+                cluster.run("incidents --json").json().at("/incidents/0/number").asInt();
+        eventually("incidents show", () -> cluster.run("incidents show " + newest + " --json"));
+        eventually("incidents silences", () -> cluster.run("incidents silences --json"));
+    }
+
+    /** Restores the logs of the stopped broker into a chroot. */
+    private void backups() throws IOException {
+        Path backup = directory.resolve("backup");
+        Path listing = directory.resolve("listing");
+        String target = cluster.connect() + "/restored";
+        Path broker = Files.write(
+                directory.resolve("restored.properties"),
+                List.of("broker.id=3", "zookeeper.connect=" + target, "log.dirs=" + directory.resolve("logs-3")));
+        String options = " --json --zookeeper " + target;
+        String files = backup + " " + listing + options;
+        check("backup create", cluster.run("backup create --json --output " + backup));
+        check("backup begin", CommandCluster.runAsTyped("backup begin --execute " + backup + options));
+        check("backup cancel", CommandCluster.runAsTyped("backup cancel" + options));
+        check("backup logs", CommandCluster.runAsTyped("backup logs " + broker + " --json --output " + listing));
+        check("backup restore, refused", CommandCluster.runAsTyped("backup restore " + files));
+        check(
+                "backup restore",
+                CommandCluster.runAsTyped("backup restore --without-broker 1 --without-broker 2 --execute " + files));
+        check("backup finish, brokers down", CommandCluster.runAsTyped("backup finish " + files));
+    }
+
+    private void stoppedBroker() throws Exception {
+        // This partition gets a new leader, so that the incident has the time of a failover.
+        cluster.createTopic("moving", Map.of(), List.of(List.of(3, 1)));
         cluster.stop(3);
         eventually("health, broker down", () -> clients.run("health --json"));
         eventually("maintenance leave, broker down", () -> cluster.run("maintenance leave 3 --timeout 0 --json"));
@@ -182,23 +233,5 @@ class PromisedJsonTest {
 
     private static void eventually(String name, Supplier<Result> command) {
         await().pollDelay(Duration.ZERO).atMost(CommandCluster.TIMEOUT).untilAsserted(() -> check(name, command.get()));
-    }
-
-    /** Compares a result with the lines of the table that begin with this name. */
-    private static void check(String name, Result result) throws IOException {
-        String prefix = name + ": ";
-        assertThat(result.out()).as(prefix + result.err()).isNotBlank();
-        Stream<String> lines = Stream.concat(
-                Stream.of(prefix + "exits with " + result.exitCode()),
-                Tables.fieldsOf(prefix, new ObjectMapper().treeToValue(result.json(), Object.class)));
-        assertThat(lines).containsAll(promised(prefix));
-    }
-
-    private static List<String> promised(String prefix) {
-        List<String> lines = Tables.lines(PromisedJsonTest.class, "command-json.txt").stream()
-                .filter(line -> line.startsWith(prefix))
-                .toList();
-        assertThat(lines).as(prefix).isNotEmpty();
-        return lines;
     }
 }

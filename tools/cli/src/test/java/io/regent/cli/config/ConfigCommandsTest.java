@@ -3,6 +3,7 @@ package io.regent.cli.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.cli.client.PromisedJson;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
 import io.regent.cli.records.Clients;
@@ -160,6 +161,7 @@ class ConfigCommandsTest {
                 directory.resolve("broker.p12"),
                 StandardCopyOption.REPLACE_EXISTING);
         config("renew-certificate --broker 1");
+        PromisedJson.check("config renew-certificate", clients.run("config renew-certificate --broker 1 --json"));
         assertThat(config("renew-certificate --broker 1 --dry-run")).contains("Nothing was changed");
         assertThat(served()).isEqualTo(first.chain().getFirst());
         config("renew-certificate --broker 1 --execute");

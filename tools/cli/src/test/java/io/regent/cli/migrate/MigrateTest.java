@@ -12,6 +12,7 @@ import io.regent.broker.log.directory.DirectoryIdentity;
 import io.regent.broker.security.token.Token;
 import io.regent.broker.security.token.TokenLayout;
 import io.regent.cli.Main;
+import io.regent.cli.client.PromisedJson;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.common.ScramCredentials;
 import io.regent.metadata.Feature;
@@ -48,7 +49,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +56,6 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.curator.framework.CuratorFramework;
@@ -127,22 +126,17 @@ class MigrateTest {
 
     @Test
     void everyStepHasItsPromisedExitCodeAndFields() throws IOException {
-        List<String> lines = new ArrayList<>();
-        lines.addAll(outcome("check: ", "check ~/old"));
-        lines.addAll(outcome("export: ", EXPORT));
-        lines.addAll(outcome("apply, refused: ", APPLY + " --override broker.id=2"));
-        lines.addAll(outcome("apply: ", APPLY));
-        lines.addAll(outcome("undo: ", "undo ~/old"));
-
-        assertThat(lines).containsAll(Tables.lines(getClass(), "migrate-json.txt"));
+        checkJson("check", "check ~/old");
+        checkJson("export", EXPORT);
+        checkJson("apply, refused", APPLY + " --override broker.id=2");
+        checkJson("apply", APPLY);
+        checkJson("undo", "undo ~/old");
     }
 
-    private List<String> outcome(String prefix, String step) throws IOException {
-        var result = cluster.run(step + " --json");
-        return Stream.concat(
-                        Stream.of(prefix + "exits with " + result.exitCode()),
-                        Tables.fieldsOf(prefix, new ObjectMapper().treeToValue(result.json(), Object.class)))
-                .toList();
+    private void checkJson(String name, String step) throws IOException {
+        Tables.of(getClass(), "migrate-json.txt")
+                .section(name)
+                .check(PromisedJson.linesOf(cluster.run(step + " --json")));
     }
 
     private static List<String> settings(Export export) {
@@ -399,6 +393,7 @@ class MigrateTest {
                     ClusterIdZnode.encode(described.clusterId().get()));
             export();
             cluster.refuses(verify, "not-kraft");
+            checkJson("verify, refused", verify);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.connect.Contact;
+import io.regent.cli.client.PromisedJson;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
 import io.regent.cli.records.Clients;
@@ -95,11 +96,9 @@ class TransactionCommandsTest {
         clients.run(abort + " --dry-run").exitsWith(0);
         assertThat(stableOffset("stuck")).isEqualTo(1);
 
-        assertThat(clients.run(abort + " --execute --json")
-                        .exitsWith(0)
-                        .json()
-                        .at("/transactions/0/records")
-                        .asInt())
+        Result aborted = clients.run(abort + " --execute --json");
+        PromisedJson.check("transaction abort", aborted);
+        assertThat(aborted.exitsWith(0).json().at("/transactions/0/records").asInt())
                 .isEqualTo(4);
         await().atMost(CommandCluster.TIMEOUT).until(() -> stableOffset("stuck") == 9);
         assertThat(clients.run("transaction list stuck").exitsWith(0).out()).contains("No transaction is open");
@@ -133,6 +132,9 @@ class TransactionCommandsTest {
                             .exitsWith(1)
                             .err())
                     .contains("is live");
+            PromisedJson.check("transaction list", clients.run("transaction list live --json"));
+            PromisedJson.check("transaction list --ids", clients.run("transaction list --ids --json"));
+            PromisedJson.check("transaction describe", clients.run("transaction describe live --json"));
             producer.commitTransaction();
         }
     }

@@ -73,8 +73,7 @@ class BenchReportTest {
         }
         ControllerTrial.Result result = new ControllerTrial.Result(
                 "Regent", all, BASELINE, Map.of("takeover", new CpuMeter.Used(1, 2, 3)), RIGHT);
-        assertThat(PromisedTable.fieldsOf(BenchReport.of(SETTINGS, List.of("a fact"), List.of(result))))
-                .containsAll(PromisedTable.jsonFields("compare controller").toList());
+        PromisedTable.check("compare controller", BenchReport.of(SETTINGS, List.of("a fact"), List.of(result)));
     }
 
     @Test

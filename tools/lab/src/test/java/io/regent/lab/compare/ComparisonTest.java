@@ -48,8 +48,7 @@ class ComparisonTest {
                 Optional.of(lossy),
                 Optional.empty());
 
-        assertThat(PromisedTable.fieldsOf(ComparisonReport.of(new Comparison(List.of(system), all, 1), INVOCATION)))
-                .containsAll(PromisedTable.jsonFields("compare").toList());
+        PromisedTable.check("compare", ComparisonReport.of(new Comparison(List.of(system), all, 1), INVOCATION));
     }
 
     @Test
@@ -57,8 +56,7 @@ class ComparisonTest {
         var round = new GroupsTrial.Result(new GroupCrowd.Times(1, 2), 3, 4, 5, 6, 7);
         var series = new GroupsReport.Series("Regent", new GroupCrowd.Shape("large", 6, 1, 2), List.of(round));
 
-        assertThat(PromisedTable.fieldsOf(GroupsReport.of(List.of(series), Duration.ofSeconds(1))))
-                .containsAll(PromisedTable.jsonFields("compare groups").toList());
+        PromisedTable.check("compare groups", GroupsReport.of(List.of(series), Duration.ofSeconds(1)));
     }
 
     @Test

@@ -30,17 +30,16 @@ class PromisedDrillFilesTest {
                 "own-cluster",
                 "other-cluster",
                 "power-and-units",
-                "hosts-and-groups"
+                "hosts-and-groups",
+                "past"
             })
     void aFileHasTheSameOptionsAndSteps(String name) throws URISyntaxException {
-        List<String> promised = Tables.lines(getClass(), "drill-plans.txt").stream()
-                .filter(line -> line.startsWith(name + ": "))
-                .map(line -> line.substring(name.length() + 2))
-                .toList();
+        Tables.Table table = Tables.of(getClass(), "drill-plans.txt").section(name);
+        List<String> plan = planOf(
+                Path.of(getClass().getResource("promised/" + name + ".drill").toURI()));
 
-        assertThat(planOf(Path.of(
-                        getClass().getResource("promised/" + name + ".drill").toURI())))
-                .containsExactlyElementsOf(promised);
+        table.check(plan);
+        assertThat(plan).as("the order of the steps").containsExactlyElementsOf(table.lines());
     }
 
     static List<String> planOf(Path path) {

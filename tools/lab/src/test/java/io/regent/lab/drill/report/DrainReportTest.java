@@ -76,7 +76,6 @@ class DrainReportTest {
 
     @Test
     void programsThatReadTheJsonFindEveryField() throws IOException {
-        assertThat(PromisedTable.fieldsOf(DrillReport.of(drill(copied(1)))))
-                .containsAll(PromisedTable.jsonFields("drill --fault drain").toList());
+        PromisedTable.check("drill --fault drain", DrillReport.of(drill(copied(1))));
     }
 }

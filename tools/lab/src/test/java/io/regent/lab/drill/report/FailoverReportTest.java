@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FailoverReportTest {
@@ -119,12 +120,9 @@ class FailoverReportTest {
     @Test
     void programsThatReadTheJsonFindEveryField() throws IOException {
         FailoverResult result = new FailoverResult("Regent", SampleDrills.withEveryField());
-        assertThat(PromisedTable.fieldsOf(DrillReport.of(result.drill())))
-                .containsAll(PromisedTable.jsonFields("drill").toList());
-        assertThat(PromisedTable.fieldsOf(FailoverReport.of(List.of(result))))
-                .containsAll(PromisedTable.jsonFields("compare failover").toList());
-        assertThat(Stage.values())
-                .extracting(Stage::name)
-                .containsAll(PromisedTable.jsonFields("stage").toList());
+        PromisedTable.check("drill", DrillReport.of(result.drill()));
+        PromisedTable.check("compare failover", FailoverReport.of(List.of(result)));
+        PromisedTable.section("stage")
+                .check(Stream.of(Stage.values()).map(Stage::name).toList());
     }
 }

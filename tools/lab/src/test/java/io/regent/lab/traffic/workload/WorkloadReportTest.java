@@ -89,7 +89,6 @@ class WorkloadReportTest {
             report.add(workload, "Kafka", Maps.toMap(List.of(Figure.values()), figure -> 2.0));
         }
 
-        assertThat(PromisedTable.fieldsOf(whole()))
-                .containsAll(PromisedTable.jsonFields("compare traffic").toList());
+        PromisedTable.check("compare traffic", whole());
     }
 }

@@ -21,28 +21,30 @@ import org.junit.platform.engine.TestExecutionResult.Status;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
-import org.junit.platform.launcher.TestPlan;
 
 /**
  * Prints one line for each test class, and what the class has printed only if one of its tests failed. All that it
  * printed is kept in a file in any case.
  *
- * <p>Works where {@value #DIRECTORY} names the directory for those files, as it does in a build by Maven, which runs
- * each class as a plan of its own. Elsewhere, as in an IDE or under {@code bin/test}, everything is printed as it
- * comes.
+ * <p>Works where {@value #DIRECTORY} names the directory for those files, as it does in a build by Maven. Elsewhere, as
+ * in an IDE or under {@code bin/test}, everything is printed as it comes.
  *
- * <p>The time of each class is appended to the file that {@value #TIMES} names, from which the build lists the slowest
- * classes.
+ * <p>The time of each class is appended to the file that {@value #TIMES} names, and the reason for each skipped test to
+ * the file that {@value #SKIPPED} names. The build ends with a summary of both.
  */
 public final class QuietOutput implements TestExecutionListener {
 
     static final String DIRECTORY = "regent.test.output";
     static final String TIMES = "regent.test.times";
+    static final String SKIPPED = "regent.test.skipped";
 
     /** The end of a long log says why a test failed; the file has the rest. */
     private static final int MAX_LINES = 1_000;
 
     private final Optional<Path> directory = pathIn(DIRECTORY);
+
+    /** The outermost class that is running, or null. */
+    private TestIdentifier current;
 
     private PrintStream out;
     private PrintStream err;
@@ -61,8 +63,8 @@ public final class QuietOutput implements TestExecutionListener {
     }
 
     @Override
-    public void testPlanExecutionStarted(TestPlan plan) {
-        if (directory.isEmpty()) {
+    public void executionStarted(TestIdentifier test) {
+        if (directory.isEmpty() || current != null || !(test.getSource().orElse(null) instanceof ClassSource source)) {
             return;
         }
         startNanos = System.nanoTime();
@@ -70,7 +72,8 @@ public final class QuietOutput implements TestExecutionListener {
         skipped = 0;
         failed = 0;
         skipReasons.clear();
-        name = nameOf(plan);
+        current = test;
+        name = source.getClassName();
         out = System.out;
         err = System.err;
         try {
@@ -84,20 +87,15 @@ public final class QuietOutput implements TestExecutionListener {
         }
     }
 
-    /** The first class of the plan; Maven's plans have one. */
-    private static String nameOf(TestPlan plan) {
-        return plan.getRoots().stream()
-                .flatMap(root -> plan.getDescendants(root).stream())
-                .flatMap(each -> each.getSource().stream())
-                .filter(ClassSource.class::isInstance)
-                .map(source -> ((ClassSource) source).getClassName())
-                .findFirst()
-                .orElse("no-class");
-    }
-
     @Override
     public void executionSkipped(TestIdentifier test, String reason) {
+        // A class that is skipped as a whole is never started.
+        executionStarted(test);
         skipped++;
+        skipReasons.add(reason);
+        if (test.equals(current)) {
+            finishClass();
+        }
     }
 
     @Override
@@ -114,17 +112,16 @@ public final class QuietOutput implements TestExecutionListener {
             skipped++;
             result.getThrowable().map(Throwable::getMessage).ifPresent(skipReasons::add);
         }
+        if (test.equals(current)) {
+            finishClass();
+        }
     }
 
-    @Override
-    public void testPlanExecutionFinished(TestPlan plan) {
-        if (out == null) {
-            return;
-        }
+    private void finishClass() {
         PrintStream kept = System.out;
         System.setOut(out);
         System.setErr(err);
-        out = null;
+        current = null;
         kept.close();
         if (run + skipped + failed == 0) {
             return;
@@ -138,14 +135,15 @@ public final class QuietOutput implements TestExecutionListener {
         if (failed > 0) {
             printKept();
         }
-        pathIn(TIMES).ifPresent(times -> recordTime(times, seconds));
+        // The number has a fixed width, so that sorting the lines as text sorts them by time.
+        pathIn(TIMES).ifPresent(times -> append(times, String.format(Locale.ROOT, "%7.1f s  %s", seconds, name)));
+        pathIn(SKIPPED).ifPresent(list -> skipReasons.forEach(reason -> append(list, name + ": " + reason)));
     }
 
-    /** The number has a fixed width, so that sorting the lines as text sorts them by time. */
-    private void recordTime(Path times, double seconds) {
+    private static void append(Path list, String line) {
         try {
-            Files.createDirectories(times.getParent());
-            Files.writeString(times, String.format(Locale.ROOT, "%7.1f s  %s%n", seconds, name), CREATE, APPEND);
+            Files.createDirectories(list.getParent());
+            Files.writeString(list, line + System.lineSeparator(), CREATE, APPEND);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -19,16 +19,31 @@ public final class TestPorts {
     /** Below every system's ephemeral range, so that no outgoing connection takes a port while its server restarts. */
     private static final int FIRST = 10_000;
 
-    private static final int RANGE = 500;
+    private static final int RANGE = 300;
 
     /** The last port given is below 15,000, where the command line looks for free ports. */
-    private static final int RANGES = 10;
+    private static final int RANGES = 16;
 
-    private static final int START = FIRST + Integer.getInteger("regent.test.fork", 0) % RANGES * RANGE;
+    /** Holds the first port of this JVM's range for as long as it runs, which keeps other JVMs out of the range. */
+    private static final ServerSocket CLAIM = claimRange();
+
+    private static final int START = CLAIM.getLocalPort();
 
     private static final AtomicInteger GIVEN = new AtomicInteger();
 
     private TestPorts() {}
+
+    private static ServerSocket claimRange() {
+        IOException refusal = null;
+        for (int range = 0; range < RANGES; range++) {
+            try {
+                return new ServerSocket(FIRST + range * RANGE, 1, InetAddress.getLoopbackAddress());
+            } catch (IOException e) {
+                refusal = e;
+            }
+        }
+        throw new IllegalStateException("other JVMs have all " + RANGES + " ranges of ports for tests", refusal);
+    }
 
     /** A port on which nobody listens. */
     public static int next() {

@@ -98,13 +98,15 @@
     <palantir.version>2.102.0</palantir.version>
     <!-- Most tests end before the optimizing compiler would pay. The broker's tests of concurrent code also run with it. -->
     <test.jvm.tuning>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.tuning>
-    <!-- How many JVMs run the tests of a module side by side. Tests that talk to ZooKeeper mostly wait for it. -->
-    <test.forks>4</test.forks>
+    <!-- How many JVMs run the tests of a module side by side. Each loads and compiles the same classes, so more pay only where tests wait. -->
+    <test.forks>1</test.forks>
     <!-- The time limits end a test that hangs. No test stops the machine, so ZooKeeper need not wait for its disk. -->
     <test.jvm.args>-Dregent.no.warm.up=true -Dzookeeper.forceSync=no -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
     <!-- The level of tests that runs, as an expression of tags. Each test is in exactly one level: docs/development/testing.md. -->
     <test.level>!thorough &amp; !long</test.level>
     <it.level>${test.level}</it.level>
+    <!-- The phase in which the tests with the tag "concurrent" run a second time, with the JIT compiler of production. -->
+    <production.compiler.phase>none</production.compiler.phase>
     <!-- Whether the nodes of integration tests start from class archives. Recording them pays only in a run of many tests. -->
     <test.archive>false</test.archive>
     <!-- Where each test class's output is kept. If this is empty, the output is printed as it comes. -->
@@ -112,6 +114,8 @@
     <!-- The file to which all test JVMs of one run append the time of each class. -->
     <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
     <test.times>${maven.multiModuleProjectDirectory}/target/test-times/${maven.build.timestamp}.txt</test.times>
+    <!-- The file to which they append each skipped test, with the reason. -->
+    <test.skipped>${maven.multiModuleProjectDirectory}/target/skipped/${maven.build.timestamp}.txt</test.skipped>
   </properties>
 
   <dependencyManagement>
@@ -481,8 +485,7 @@
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
-            <!-- Only inside a longer text does the plugin replace the number of the fork. -->
-            <argLine>${test.jvm.tuning} ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
+            <argLine>${test.jvm.tuning} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- The module test-support prints a line a class, and the output of classes that failed. -->
             <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter">
@@ -492,6 +495,7 @@
             <systemPropertyVariables>
               <regent.test.output>${test.output}</regent.test.output>
               <regent.test.times>${test.times}</regent.test.times>
+              <regent.test.skipped>${test.skipped}</regent.test.skipped>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -503,8 +507,7 @@
             <!-- Clusters mostly start, or wait for a time-out. -->
             <forkCount>3</forkCount>
             <runOrder>alphabetical</runOrder>
-            <!-- Only inside a longer text does the plugin replace the number of the fork. -->
-            <argLine>${test.jvm.tuning} ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
+            <argLine>${test.jvm.tuning} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter">
               <disable>true</disable>
@@ -521,6 +524,7 @@
             <systemPropertyVariables>
               <regent.test.output>${test.output}</regent.test.output>
               <regent.test.times>${test.times}</regent.test.times>
+              <regent.test.skipped>${test.skipped}</regent.test.skipped>
             </systemPropertyVariables>
           </configuration>
           <executions>
@@ -634,11 +638,13 @@
   </build>
 
   <profiles>
-    <!-- The second level, which .ci/run runs after the first: the other tests that guard records, rights, memory or a promise. -->
+    <!-- The second level, which .ci/run runs after the first: the tests that start brokers or a browser, and larger searches. -->
     <profile>
       <id>thorough</id>
       <properties>
         <test.level>thorough &amp; !long</test.level>
+        <test.forks>4</test.forks>
+        <production.compiler.phase>test</production.compiler.phase>
         <test.archive>true</test.archive>
       </properties>
     </profile>
@@ -659,6 +665,7 @@
         </property>
       </activation>
       <properties>
+        <production.compiler.phase>test</production.compiler.phase>
         <test.level>any() | none()</test.level>
       </properties>
     </profile>
@@ -730,6 +737,11 @@
                 <!-- For a compiler of another JDK than Maven's, which is a process of its own. .mvn/jvm.config has the same for Maven's. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-Xms512m</arg>
+                <arg>-J-XX:MetaspaceSize=256m</arg>
+                <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
+                <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
+                <arg>-J-XX:-BytecodeVerificationRemote</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -783,6 +795,48 @@
                 <goals>
                   <goal>${format}</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- On an older JDK, a build says that it lacks the formatter, both at its start and in its closing list. -->
+    <profile>
+      <id>no-formatter</id>
+      <activation>
+        <jdk>(,21)</jdk>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <properties>
+        <no.formatter>it needs Maven to run on JDK 21 or newer, and Maven runs on ${java.version}. Set JAVA_HOME to a newer JDK.</no.formatter>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>report-the-skipped-formatter</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <fail message="The formatter cannot run: ${no.formatter}">
+                      <condition>
+                        <equals arg1="${format}" arg2="apply"/>
+                      </condition>
+                    </fail>
+                    <echo level="warning" message="The formatter is skipped: ${no.formatter}"/>
+                    <echo file="${test.skipped}" append="true" message="The formatter: ${no.formatter}${line.separator}"/>
+                  </target>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -166,13 +166,14 @@
                in the foreground here, so that short tests run its code. -->
           <execution>
             <id>production-compiler</id>
+            <phase>${production.compiler.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
-              <groups>concurrent &amp; (${test.level})</groups>
+              <groups>concurrent</groups>
               <forkCount>2</forkCount>
-              <argLine>@../conf/broker.jvm -XX:CompileThresholdScaling=0.1 -Xbatch ${test.jvm.args} -Dregent.test.fork=${surefire.forkNumber}</argLine>
+              <argLine>@../conf/broker.jvm -XX:CompileThresholdScaling=0.1 -Xbatch ${test.jvm.args}</argLine>
               <reportNameSuffix>production-compiler</reportNameSuffix>
             </configuration>
           </execution>

@@ -58,19 +58,19 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- This module is built last, so every run of "verify" ends with this list. -->
+      <!-- This module is built last, so every run of "verify" ends with these lists. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <id>slowest-classes</id>
+            <id>summary</id>
             <phase>post-integration-test</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${skipITs}</skip>
               <target>
                 <concat>
                   <header filtering="false">The ten slowest test classes of this run:${line.separator}</header>
@@ -79,6 +79,10 @@
                     <sortfilter reverse="true"/>
                     <headfilter lines="10"/>
                   </filterchain>
+                </concat>
+                <concat>
+                  <header filtering="false">These checks were skipped:${line.separator}</header>
+                  <fileset file="${test.skipped}" erroronmissingdir="false"/>
                 </concat>
               </target>
             </configuration>
@@ -113,8 +117,6 @@
                 <configuration>
                   <groups>alone</groups>
                   <forkCount>1</forkCount>
-                  <!-- One JVM for all classes would report them as one. -->
-                  <reuseForks>false</reuseForks>
                   <reportNameSuffix>alone</reportNameSuffix>
                   <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-alone.xml</summaryFile>
                 </configuration>

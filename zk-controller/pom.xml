@@ -12,7 +12,7 @@
 
   <properties>
     <!-- Most of its tests wait for sessions and heartbeats. -->
-    <test.forks>6</test.forks>
+    <test.forks>4</test.forks>
   </properties>
 
   <dependencies>

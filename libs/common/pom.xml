@@ -11,10 +11,6 @@
   <name>Regent :: common</name>
   <description>Tools for threads, time and text that several modules need</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>

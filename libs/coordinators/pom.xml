@@ -11,10 +11,6 @@
   <name>Regent :: coordinators</name>
   <description>The coordinators of groups and transactions</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

@@ -11,10 +11,6 @@
   <name>Regent :: provisioning</name>
   <description>Ports, certificates and users for a cluster on one machine</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

@@ -11,10 +11,6 @@
   <name>Regent :: admin</name>
   <description>Reading, checking and operating a cluster</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

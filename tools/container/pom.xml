@@ -11,10 +11,6 @@
   <name>Regent :: container</name>
   <description>From a container's variables to a running broker</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

@@ -11,10 +11,6 @@
   <name>Regent :: local-setup</name>
   <description>Clusters and nodes on one machine</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

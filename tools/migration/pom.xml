@@ -11,10 +11,6 @@
   <name>Regent :: migration</name>
   <description>The move of a cluster to Kafka 4</description>
 
-  <properties>
-    <test.forks>1</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

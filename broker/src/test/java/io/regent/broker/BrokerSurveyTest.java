@@ -33,10 +33,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a survey finds on a running broker. */
+@Tag("thorough")
 class BrokerSurveyTest {
     private static final int NODE = FakeAuthorizer.RESTRICTED_NODE;
 

@@ -33,10 +33,12 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code control.plane.listener.name}, on a listener whose security differs from the inter-broker listener's. */
+@Tag("thorough")
 class ControlPlaneTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String KEY = "control.plane.listener.name";

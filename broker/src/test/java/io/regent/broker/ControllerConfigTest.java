@@ -20,6 +20,7 @@ import org.apache.kafka.common.errors.TopicDeletionDisabledException;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What server.properties says of the controller is what it decides by; each value here leads elsewhere than the
  * default.
  */
+@Tag("thorough")
 class ControllerConfigTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Cruise Control 2.5 discards the samples of a broker that lacks one of these metrics. They are the broker's entries of
  * its RawMetricType, without those that its HolderUtils allows to be missing. Its reporter is not in Maven Central.
  */
+@Tag("thorough")
 class CruiseControlMetricsTest {
     @Test
     void aBrokerThatHasServedNoClientHasAllRequiredMetrics(@TempDir Path dir) throws Exception {

@@ -30,6 +30,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * list of {@link KeysWithoutEffect}. Kafka's {@link AbstractConfig} records what is read; reads by the checks of values
  * do not count.
  */
+@Tag("thorough")
 class EveryKeyTest {
     private static final Map<String, String> REFUSED = Map.of(
             "process.roles",

@@ -22,10 +22,12 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The write fence of a whole broker, with its registration and its controller. */
+@Tag("thorough")
 class FencedBrokerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String REPLICATED = "replicated";

@@ -15,10 +15,12 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What nodes do when Kafka's migration to KRaft (KIP-866) takes over their cluster. */
+@Tag("thorough")
 class KRaftTakeoverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final String CONTROLLER = "/controller";

@@ -27,10 +27,12 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Log directories and single logs that fail in a running broker. */
+@Tag("thorough")
 class LogDirFailureTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int HEALTHY = 1;

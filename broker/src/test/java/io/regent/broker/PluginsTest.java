@@ -44,10 +44,12 @@ import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The plug-ins that server.properties names, on a running broker. */
+@Tag("thorough")
 class PluginsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1001");

@@ -43,10 +43,12 @@ import org.apache.kafka.server.quota.ClientQuotaEntity;
 import org.apache.kafka.server.quota.ClientQuotaType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker whose users and quotas come from plug-ins, as its clients feel it. */
+@Tag("thorough")
 public class QuotaPluginsTest {
     private static final Map<String, Double> QUOTAS = new ConcurrentHashMap<>();
     private static final Set<String> SEEN_TOPICS = ConcurrentHashMap.newKeySet();

@@ -80,6 +80,7 @@ import org.apache.kafka.common.requests.ProduceResponse;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What one broker answers to requests that no good client sends, as Kafka 3.9.2 answers them. */
+@Tag("thorough")
 class RequestAnswersTest {
     private static final String TOPIC = "orders";
     private static final short PRODUCE_VERSION = 11;

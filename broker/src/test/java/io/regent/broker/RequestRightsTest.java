@@ -64,12 +64,14 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every request that a broker serves needs its rights, as {@code docs/reference/request-rights.md} lists them. */
+@Tag("thorough")
 class RequestRightsTest {
     /** Of a topic, a group and a transactional id. */
     private static final String SECRET = "secret";

@@ -40,11 +40,13 @@ import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Every secret here contains a marker, which no log line, error or description may contain. */
+@Tag("thorough")
 class SecretsTest {
     private static final String MARKER = "s3same";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";

@@ -20,10 +20,12 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers that clients reach by one listener, and the controller and other brokers by another. */
+@Tag("thorough")
 class SeveralListenersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

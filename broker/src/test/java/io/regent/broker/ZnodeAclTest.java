@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code zookeeper.set.acl} in running clusters. */
+@Tag("thorough")
 class ZnodeAclTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -172,7 +173,6 @@ class ZnodeAclTest {
     }
 
     @Test
-    @Tag("thorough")
     void kafkasOpenZnodesAreRepairedOnceAllRunningBrokersSetAcls() throws Exception {
         BrokerServer first = start(1, LOGIN);
         try (Admin admin = TestCluster.admin(first)) {
@@ -240,7 +240,6 @@ class ZnodeAclTest {
     }
 
     @Test
-    @Tag("thorough")
     void oneSharedIdentityIsEnoughForTheRepair(@TempDir Path dir) throws Exception {
         Map<String, String> keys = with(SecuredZooKeeper.tls(TestCertificates.client()), LOGIN);
         try (SecuredZooKeeper withTls = new SecuredZooKeeper(dir)) {
@@ -278,7 +277,6 @@ class ZnodeAclTest {
     }
 
     @Test
-    @Tag("thorough")
     void aNodeFollowsAProtectedClusterUnlessItsFileSaysOtherwise() throws Exception {
         start(1, SECURE);
         start(

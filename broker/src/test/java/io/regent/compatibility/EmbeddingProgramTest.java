@@ -26,6 +26,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class EmbeddingProgramTest {
     @TempDir
     private Path dir;
 
+    @Tag("thorough")
     @Test
     void startsABrokerUsesItAndStopsIt() throws Exception {
         try (TestingServer zooKeeper = new TestingServer(InstanceSpec.newInstanceSpec(), true)) {

@@ -27,10 +27,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Quotas set, described and felt, over a real ZooKeeper. */
+@Tag("thorough")
 class ClientQuotaRequestsTest {
     @RegisterExtension
     static final RegentExtension REGENT =

@@ -29,10 +29,12 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Configuration altered and described while a broker runs, over a real ZooKeeper, as Kafka 3.9.2 answers. */
+@Tag("thorough")
 class ConfigRequestsTest {
     private static final ConfigResource ORDERS = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
     private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");

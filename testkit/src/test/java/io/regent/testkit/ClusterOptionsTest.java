@@ -17,9 +17,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Topics at the start, and fixed ports. */
+@Tag("thorough")
 class ClusterOptionsTest {
     @Test
     void topicsHaveTheirShapeAndTakeWritesWithoutARetryWhenStartReturns() throws Exception {

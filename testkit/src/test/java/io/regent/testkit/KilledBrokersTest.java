@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Brokers of a {@link RegentCluster} that were killed start again on their logs. */
+@Tag("thorough")
 class KilledBrokersTest {
 
     @Test
@@ -46,7 +47,6 @@ class KilledBrokersTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void aKilledBrokerThatStillSharesAnIsrIsBackInSyncAfterItsStart() throws Exception {
         try (RegentCluster cluster = RegentCluster.builder()
@@ -61,7 +61,6 @@ class KilledBrokersTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void aClusterWithAMinimumOfTwoThatDiedInTurnTakesWritesOnceTheLastBrokerIsBack() throws Exception {
         try (RegentCluster cluster = RegentCluster.builder()

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -26,6 +27,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Launches the static classes below, as a build launches the classes of a project. */
+@Tag("thorough")
 class SharedClusterTest {
     private static final String LAUNCHED_HERE = "runs only when the enclosing test launches it";
     private static final Set<RegentCluster> SEEN = ConcurrentHashMap.newKeySet();

@@ -46,8 +46,10 @@ import org.apache.kafka.common.requests.ControlledShutdownResponse;
 import org.apache.kafka.common.utils.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class ControllerChannelTest {
     private static final ListenerName LISTENER = new ListenerName("PLAINTEXT");
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

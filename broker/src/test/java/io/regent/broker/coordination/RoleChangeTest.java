@@ -43,6 +43,7 @@ import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A role changes while a request of a healthy transaction waits. It succeeds, or its retry does. */
+@Tag("thorough")
 class RoleChangeTest {
     private static final String ID = "transfer";
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);

@@ -52,12 +52,14 @@ import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What clients of each version hear of their transactions, as Kafka 3.9.2 answers them. */
+@Tag("thorough")
 class TransactionAnswersTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final int TIMEOUT_MS = 10_000;

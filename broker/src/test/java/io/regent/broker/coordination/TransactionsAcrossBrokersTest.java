@@ -30,12 +30,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Transactions of Kafka's Java client while coordinators move and topics are deleted. Broker 1 coordinates at first.
  */
+@Tag("thorough")
 class TransactionsAcrossBrokersTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final String ID = "transfer";

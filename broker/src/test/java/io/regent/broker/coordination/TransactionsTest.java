@@ -38,10 +38,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactional producers and consumers of Apache Kafka's Java client, with two brokers. */
+@Tag("thorough")
 class TransactionsTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final int PARTITIONS = 4;

@@ -20,10 +20,12 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("thorough")
 class BrokerLoginsTest {
     private static final String BROKERS_CLIENT_ID = "broker-1-fetcher-0";
 

@@ -7,8 +7,10 @@ import java.net.InetAddress;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.network.ListenerName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class ConnectionQuotasTest {
     private static final ListenerName CLIENTS = new ListenerName("CLIENTS");
     private static final ListenerName BROKERS = new ListenerName("BROKERS");

@@ -13,9 +13,11 @@ import javax.security.auth.Subject;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class KerberosLoginTest {
     private static final String KRB5_CONF = "java.security.krb5.conf";
 

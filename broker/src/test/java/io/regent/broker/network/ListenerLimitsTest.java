@@ -19,11 +19,13 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits of a running server with one listener for clients and one for brokers. */
+@Tag("thorough")
 class ListenerLimitsTest {
     private static final ListenerName OUTER = new ListenerName("OUTER");
     private static final ListenerName INNER = new ListenerName("INNER");

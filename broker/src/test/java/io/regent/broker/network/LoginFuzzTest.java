@@ -48,12 +48,14 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.utils.ByteUtils;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.security.CredentialProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Mutates the bytes of valid logins, and passes them in random pieces through the frame assembler, the checks and
  * Kafka's authenticator. {@code bin/fuzz} runs it for minutes. Each input depends only on its seed.
  */
+@Tag("thorough")
 class LoginFuzzTest {
     private static final int INPUTS = 5_000;
     private static final int MAX_FRAME_BYTES = 524_288;

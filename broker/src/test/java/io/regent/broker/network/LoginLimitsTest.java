@@ -20,12 +20,14 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a connection can do before it has logged in. */
+@Tag("thorough")
 class LoginLimitsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

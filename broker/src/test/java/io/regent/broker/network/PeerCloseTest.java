@@ -38,12 +38,14 @@ import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What becomes of the requests of a peer that closes its connection, closes its sending side, or resets it. */
+@Tag("thorough")
 class PeerCloseTest {
     private static final int REQUESTS = 20;
     private static final int RECORD_BYTES = 1_100;

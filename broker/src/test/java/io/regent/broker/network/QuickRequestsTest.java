@@ -38,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Produce requests that are handled on the thread that has read them, from pooled memory. */
+@Tag("thorough")
 class QuickRequestsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Map<String, String> ONE_LOOP = Map.of("num.network.threads", "1");
@@ -178,7 +179,6 @@ class QuickRequestsTest {
     }
 
     @Test
-    @Tag("thorough")
     void aNetworkThreadThatWaitsForADiskIsBusyInBothIdleMetrics() throws Exception {
         CompletableFuture<Void> disk = new CompletableFuture<>();
         RequestHandler handler = request -> {

@@ -26,8 +26,10 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class ReauthenticationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LIFETIME = PREFIX + "plain.connections.max.reauth.ms";

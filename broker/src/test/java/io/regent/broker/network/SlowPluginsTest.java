@@ -32,9 +32,11 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plug-ins that block for clients, as on a slow directory server, delay no broker. */
+@Tag("thorough")
 class SlowPluginsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int LOGIN_THREADS = 8;

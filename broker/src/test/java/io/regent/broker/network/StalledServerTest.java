@@ -21,9 +21,11 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each Produce waits for a stalled disk. */
+@Tag("thorough")
 class StalledServerTest {
     /** More than there are network threads and handler threads at first. */
     private static final int PRODUCERS = 12;

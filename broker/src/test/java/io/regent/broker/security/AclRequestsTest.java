@@ -42,12 +42,14 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The built-in authorizer of one broker, which allows everyone where no ACL is found. Each test has its own resources.
  */
+@Tag("thorough")
 class AclRequestsTest {
     private static final ResourcePattern CLUSTER = resource(ResourceType.CLUSTER, "kafka-cluster");
 

@@ -40,9 +40,11 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class DelegationTokensTest {
     private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
 

@@ -29,9 +29,11 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class ScramUsersTest {
     /** Its znode's name needs sanitizing. */
     private static final String USER = "CN=a b,O=x/y*+";

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients of several vendors with default settings, against three brokers. */
+@Tag("thorough")
 class ClientsIT {
 
     private static final int RECORDS = 1_000;

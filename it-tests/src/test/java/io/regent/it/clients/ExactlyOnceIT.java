@@ -63,7 +63,6 @@ class ExactlyOnceIT {
         kafkaStreamsDeliversEachRecordOnce("clients-4");
     }
 
-    @Tag("long")
     @Test
     void kafkaStreams39DeliversEachRecordOnce() throws Exception {
         kafkaStreamsDeliversEachRecordOnce("streams-3.9");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions in clusters whose brokers are Apache Kafka's, Regent's, and both. */
+@Tag("thorough")
 class TransactionsIT {
     private static final int PARTITIONS = 6;
     private static final String TOPIC = "transfers";
@@ -32,7 +33,6 @@ class TransactionsIT {
             "offsets.topic.replication.factor", "3",
             "transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
 
-    @Tag("thorough")
     @Test
     void transactionsGoOnWhileEachKafkaBrokerIsReplacedByRegentAndBack() throws Exception {
         MixedLauncher launcher = new MixedLauncher().kafka("kafka-3.9", 1, 2, 3);
@@ -78,7 +78,6 @@ class TransactionsIT {
     }
 
     /** The outcome is decided and answered, but the leader that needs the marker is away. */
-    @Tag("thorough")
     @Test
     void whatACoordinatorOfOneKindHasDecidedOneOfTheOtherKindCarriesOut() throws Exception {
         Map<String, String> settings = new HashMap<>(SETTINGS);

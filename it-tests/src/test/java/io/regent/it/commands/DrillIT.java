@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The drill command: no acknowledged record is lost, whichever broker is killed and however its death is detected. */
+@Tag("thorough")
 class DrillIT {
 
     private static final Pattern LONGEST_GAP = Pattern.compile("\"longestGapMs\" : ([0-9.]+)");
@@ -39,7 +40,6 @@ class DrillIT {
     /** A silent fault otherwise lasts until clients with default settings time out, after 30 seconds or more. */
     private static final String NO_APPLICATIONS = "--no-applications";
 
-    @Tag("thorough")
     @Test
     void controllersKilledOneAfterTheOtherLoseAndDuplicateNothing(@TempDir Path directory) throws Exception {
         Path html = directory.resolve("report.html");
@@ -65,13 +65,11 @@ class DrillIT {
         assertThat(report).containsPattern("lost\\s+0").containsPattern("duplicated\\s+0");
     }
 
-    @Tag("thorough")
     @Test
     void aKilledLeaderLosesNothingWhenDeathsAreDetectedByTheSessionOnly() throws Exception {
         killALeader(Map.of(), "--override=regent.failure.detection=session", sessionTimeout(6_000));
     }
 
-    @Tag("thorough")
     @Test
     void aSecuredClusterLosesNothingInAKillOrACutByProxiesAndItsReportsSaySo(@TempDir Path directory) throws Exception {
         Path plan = Files.writeString(
@@ -115,7 +113,6 @@ class DrillIT {
      * Faults share a drill if they need the same kind of cluster. How soon writes go on depends on the machine, so any
      * time is expected.
      */
-    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -178,7 +175,6 @@ class DrillIT {
     }
 
     @Test
-    @Tag("thorough")
     void singleAndStaggeredPowerCutsLoseNothingWhileReplicasAreWhole(@TempDir Path directory) throws Exception {
         Path plan = Files.writeString(
                 directory.resolve("power.drill"), "power --expect 60000\npower --victims 3 --stagger 500 --damaged 1");
@@ -243,7 +239,6 @@ class DrillIT {
                 .contains("Zone 3 of 3", "ZK elected", "Nothing acknowledged was lost.");
     }
 
-    @Tag("thorough")
     @Test
     void aDrillThatIsKilledLeavesNoProcessAndNoClusterBehind(@TempDir Path directory) throws Exception {
         List<String> command = PeerProcess.regentCommand(
@@ -305,7 +300,6 @@ class DrillIT {
         assertThat(report).containsPattern("duplicated\\s+0");
     }
 
-    @Tag("thorough")
     @Test
     void aDrillThatIsInterruptedLeavesNoTopicInTheUsersCluster() throws Exception {
         try (ItCluster own = ItCluster.start(1, Map.of());

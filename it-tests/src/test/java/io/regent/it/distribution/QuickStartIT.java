@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the lines of the quick start as they stand in the package's own copy of the page. */
+@Tag("thorough")
 class QuickStartIT {
     private static final String INDENT = "    ";
     private static final String UP = "bin/regent cluster up";

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * A fast failover among Regent's brokers costs no record. The brokers reach each other over proxies, and clients reach
  * them directly.
  */
+@Tag("thorough")
 class AcknowledgedRecordsIT {
     /** No session ends in a pause, even on a busy machine. */
     private static final Map<String, String> SETTINGS = Settings.merged(
@@ -55,7 +56,6 @@ class AcknowledgedRecordsIT {
      * Without proxies each death is noticed at once. The brokers that return wait for the session of the dead
      * controller.
      */
-    @Tag("thorough")
     @Test
     void deathsInQuickSuccessionLoseNothingThoughTheLastLosesItsTail() throws Exception {
         try (ItCluster direct = ItCluster.start(3, Map.of("zookeeper.session.timeout.ms", "6000"))) {
@@ -78,13 +78,11 @@ class AcknowledgedRecordsIT {
         cutOffLeader(Duration.ofSeconds(2));
     }
 
-    @Tag("thorough")
     @Test
     void aLeaderThatOnlyClientsReachRefusesWritesThroughoutALongCut() throws Exception {
         cutOffLeader(Duration.ofSeconds(25));
     }
 
-    @Tag("thorough")
     @Test
     void aLeaderThatOnlyClientsReachKeepsServingWhatNoOtherReplicaCanTakeOver() throws Exception {
         List<Integer> replicas = cluster.controllerFirst().reversed();

@@ -116,7 +116,6 @@ class AcknowledgedRecordsOnKafkaIT {
     }
 
     /** Kafka 2.4 does not say in which leader epoch a follower's log ends. */
-    @Tag("long")
     @Test
     void anUncleanElectionAmongBrokersOfKafka24PicksTheLongestLog(@TempDir Path nodeDirectory) throws Exception {
         try (ItCluster old = ItCluster.startZooKeeperFor(

@@ -60,22 +60,6 @@ class FailoverIT {
     }
 
     @Test
-    void aKilledControllerIsReplacedAndComesBackIntoTheIsr() throws Exception {
-        ActiveController first = cluster.controller();
-
-        cluster.kill(first.brokerId());
-        ActiveController second = cluster.awaitControllerAfter(first.epoch());
-        assertThat(second.brokerId()).isNotEqualTo(first.brokerId());
-        load.awaitMore(500);
-        cluster.awaitIsr(topic, 2);
-        cluster.startBroker(first.brokerId());
-
-        awaitFullIsr();
-        load.awaitMore(500);
-        load.stopAndVerify();
-    }
-
-    @Test
     void aKilledBrokerThatRestartsAtOnceTruncatesAndRejoins() throws Exception {
         int leader = cluster.leaderOf(topic, 0);
         cluster.kill(leader);

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the real Kafka 4 says about new properties. No node is started. */
+@Tag("thorough")
 class InstalledKafkaIT {
     private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final String OAUTH = "org.apache.kafka.common.security.oauthbearer.";
@@ -100,7 +101,6 @@ class InstalledKafkaIT {
     }
 
     @Test
-    @Tag("thorough")
     void eachValueThatKafkaCannotParseIsNamed() throws IOException {
         String file = broker("""
                 ssl.enabled.protocols=TLSv1.2,
@@ -124,7 +124,6 @@ class InstalledKafkaIT {
     }
 
     @Test
-    @Tag("thorough")
     void pluginsAndListenersAreConfiguredAndTheirFailuresShowNoSecret() throws IOException {
         String keys = "file:" + Files.writeString(home.resolve("keys"), "{\"keys\":[]}");
         System.setProperty(ALLOWED_URLS, keys);
@@ -210,7 +209,6 @@ class InstalledKafkaIT {
     }
 
     @Test
-    @Tag("thorough")
     void damagedJarsAreRefusedAndAnUntestedReleaseIsNamed(@TempDir Path damaged) throws IOException {
         Files.createFile(damaged.resolve("kafka_2.13-4.10.0.jar"));
 

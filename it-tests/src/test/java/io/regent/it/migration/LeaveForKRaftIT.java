@@ -60,7 +60,6 @@ class LeaveForKRaftIT {
         migration = new KRaftMigration(cluster, launcher, directory);
     }
 
-    @Tag("long")
     @Test
     void nothingIsLostOnTheWayToKRaft() throws Exception {
         BROKERS.forEach(cluster::startBroker);

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three secured brokers with racks and two log directories each move to Kafka 4 with one stop, while their clients keep
  * running.
  */
+@Tag("thorough")
 class MigrateIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     private static final String COMPACTED = "compacted";
@@ -99,7 +100,6 @@ class MigrateIT {
     }
 
     @Test
-    @Tag("thorough")
     void regentMovesToThreeCombinedControllers() throws Exception {
         startAndFill(ClusterSecurity.passwords(directory, certificates), BROKERS, List.of("classic", "consumer"));
         clients.startCounting(directory.resolve("streams"));

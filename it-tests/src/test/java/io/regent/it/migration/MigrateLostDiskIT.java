@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who leads after a move to Kafka 4 in which the brokers start one by one, and broker 3 has lost its disk. */
+@Tag("thorough")
 class MigrateLostDiskIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     private static final int DEDICATED = 3001;
@@ -57,7 +58,6 @@ class MigrateLostDiskIT {
     private Map<TopicPartition, List<String>> records;
 
     @Test
-    @Tag("thorough")
     void afterAStopOfAllAtOnceTheFirstBrokerToStartLeads() throws Exception {
         fillAndStopAtOnce();
         prepare(OneStop.KAFKA, 2);

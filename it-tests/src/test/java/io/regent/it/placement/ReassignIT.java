@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions are moved between four brokers, by Apache Kafka's own tool and under acks=all traffic. */
+@Tag("thorough")
 class ReassignIT {
 
     private static final List<List<Integer>> ORIGIN = List.of(List.of(1, 2));
@@ -44,7 +45,6 @@ class ReassignIT {
         cluster = ItCluster.start(4, Map.of());
     }
 
-    @Tag("thorough")
     @Test
     void kafkasToolMovesAPartitionAndNothingAcknowledgedIsLost() throws Exception {
         cluster.create(ItCluster.placed("moved", ORIGIN));
@@ -85,7 +85,6 @@ class ReassignIT {
         }
     }
 
-    @Tag("thorough")
     @Test
     void aThrottledMoveIsSlowUntilItsThrottleIsRaisedAndVerifyingRemovesIt() throws Exception {
         createSlow("throttled");
@@ -116,7 +115,6 @@ class ReassignIT {
                 config -> config.get("leader.replication.throttled.replicas").isDefault());
     }
 
-    @Tag("thorough")
     @Test
     void aMoveThatIsCancelledLeavesNothingOnItsTargets() throws Exception {
         createSlow("cancelled");

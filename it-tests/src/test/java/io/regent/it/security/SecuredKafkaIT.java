@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Regent controls a secured cluster of Apache Kafka, and then replaces one of its brokers, with Kafka's own files. The
  * cluster has no PLAINTEXT listener, an authorizer, and ACLs on its znodes.
  */
+@Tag("thorough")
 class SecuredKafkaIT {
     private static final String PEER = "kafka-3.9";
     private static final int KAFKA = 1;
@@ -61,13 +62,11 @@ class SecuredKafkaIT {
     }
 
     @Test
-    @Tag("thorough")
     void withMutualTlsBetweenBrokersAndToZooKeeper() throws Exception {
         controlsAndReplaces(ClusterSecurity.mutualTls(certificates));
     }
 
     @Test
-    @Tag("thorough")
     void withKerberosBetweenBrokersAndToZooKeeper() throws Exception {
         try (Kdc kdc = new Kdc(directory.resolve("kdc"))) {
             controlsAndReplaces(ClusterSecurity.kerberos(directory, certificates, kdc));

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Brokers can use the data that the released commits stored. The README beside each set of data describes how it was
  * written.
  */
+@Tag("thorough")
 class StoredDataIT {
 
     @TempDir
@@ -90,7 +91,6 @@ class StoredDataIT {
         return (znode[1].equals("EMPTY") ? "" : znode[1]).getBytes(StandardCharsets.UTF_8);
     }
 
-    @Tag("thorough")
     @Test
     void regentClusterKeepsTheBrokersPortsAndOverridesOfItsDirectory() throws Exception {
         unpack("1b3762d");
@@ -116,7 +116,6 @@ class StoredDataIT {
         assertThat(directory).doesNotExist();
     }
 
-    @Tag("thorough")
     @Test
     void anOpenTransactionOfTheSecondReleaseCanBeCommitted() throws Exception {
         unpack("cd6429b");
@@ -126,7 +125,6 @@ class StoredDataIT {
         }
     }
 
-    @Tag("thorough")
     @Test
     void thePlanMarksLoginsAndTransactionsOfTheThirdReleaseHoldAndItsClaimsAreDeleted() throws Exception {
         unpack("0f2d4b70");
@@ -141,7 +139,6 @@ class StoredDataIT {
         }
     }
 
-    @Tag("thorough")
     @Test
     void theClaimsOfTheFourthReleaseAreDeletedAndTheIsrAloneDecides() throws Exception {
         unpack("45b56388");
@@ -150,7 +147,6 @@ class StoredDataIT {
         }
     }
 
-    @Tag("thorough")
     @Test
     void aConsumerGroupOfTheFourthReleaseContinuesAtItsOffset() throws Exception {
         unpack("45b56388", "groups.zip");
@@ -159,7 +155,6 @@ class StoredDataIT {
         }
     }
 
-    @Tag("thorough")
     @Test
     void theLocalClusterOfTheFifthReleaseHasItsRecordsAndIncidentAndTakesItsSavedOffsets() throws Exception {
         unpack("b5ce2c5c");
@@ -179,7 +174,6 @@ class StoredDataIT {
         }
     }
 
-    @Tag("thorough")
     @Test
     void theSilencesAndExportOfTheFifthReleaseAreReadAndItsBackupIsRestored() throws Exception {
         unpack("b5ce2c5c");

@@ -42,6 +42,7 @@ import org.openqa.selenium.WebElement;
 import org.openqa.selenium.interactions.Actions;
 
 /** The live page in Chromium, over a cluster that the test plays. */
+@Tag("thorough")
 class LivePageTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
@@ -551,7 +552,6 @@ class LivePageTest {
     }
 
     @Test
-    @Tag("thorough")
     void eachViewShowsItsOwnSectionsAndTheBackButtonReturns() {
         openShop();
         browser.open(endpoint.url(), 400, 900);
@@ -570,7 +570,6 @@ class LivePageTest {
     }
 
     @Test
-    @Tag("thorough")
     void anAddedReplicaRaisesNoAlarmUntilItsDirectoryFails() {
         openShop();
         List<Integer> all = List.of(1, 2, 3, 4);
@@ -590,7 +589,6 @@ class LivePageTest {
     }
 
     @Test
-    @Tag("thorough")
     void anOldKafkaThatRefusesWritesIsNotCalledHealthy() {
         cluster.withUncappedMinIsr = Set.of(2);
         cluster.configure("single", Map.of("min.insync.replicas", "2"));
@@ -603,7 +601,6 @@ class LivePageTest {
     }
 
     @Test
-    @Tag("thorough")
     void aStuckPlanIsAnAlarmWithAWayOutAndTheDeadBrokerComesFirst() {
         cluster.announce(List.of(1, 3), orders(1, 3));
         cluster.operations = Optional.of(SampleOperations.stuck());
@@ -617,7 +614,6 @@ class LivePageTest {
     }
 
     @Test
-    @Tag("thorough")
     void lowerRatesOfOtherClientsAreShownWithWhereTheyAreSet() {
         cluster.operations = Optional.of(SampleOperations.state(true));
         cluster.lowerRates = List.of(

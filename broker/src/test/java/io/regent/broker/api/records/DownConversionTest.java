@@ -46,12 +46,14 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Records of real segment files reach old clients over real connections. */
+@Tag("thorough")
 class DownConversionTest {
     private static final String TOPIC = "orders";
     private static final int CACHE_BYTES = 1 << 20;

@@ -38,10 +38,12 @@ import org.apache.kafka.storage.internals.log.FetchParams;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fetches that would wait forever, over real connections to a real handler. */
+@Tag("thorough")
 class WaitingFetchesTest {
     private static final short VERSION = 12;
     private static final int CONSUMER = -1;

@@ -13,9 +13,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class ConsumerOffsetZnodesTest {
     private static final TopicPartition EVENTS = new TopicPartition("events", 3);
 

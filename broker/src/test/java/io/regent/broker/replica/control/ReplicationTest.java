@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two brokers over sockets, with logs on disk; the test plays the controller. */
+@Tag("thorough")
 class ReplicationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -338,7 +339,6 @@ class ReplicationTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {100, 700})
-    @Tag("thorough")
     void aFollowerOnASlowLinkAdvancesWhilePartitionsAreAssigned(int delayMs) throws Exception {
         SlowResponses slow = new SlowResponses(delayMs);
         try (TcpProxy link = new TcpProxy(serverOne.node().port(), slow)) {
@@ -351,7 +351,6 @@ class ReplicationTest {
     }
 
     @Test
-    @Tag("thorough")
     void aResponseThatIsArrivingIsNotAbandonedForAnAssignment() throws Exception {
         stop();
         start(60_000);

@@ -38,11 +38,13 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** How a follower handles each answer of its leader. It follows in epoch 5. */
+@Tag("thorough")
 class PartitionReplicationTest {
     private static final int EPOCH = 5;
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores a protected cluster into a new chroot. Its broker has a generated id, and a topic that the backup lacks. */
+@Tag("thorough")
 class BackupTest {
     private static final String CLUSTER = "MkU3OEVBNTcwNTJENDM2Qg";
     private static final String MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule required ";
@@ -178,7 +179,6 @@ class BackupTest {
     }
 
     @Test
-    @Tag("thorough")
     void finishingCountsTheRecordsThatTheDefaultRetentionWillDelete(@TempDir Path data) throws Exception {
         try (CommandCluster cluster = new CommandCluster(data, 1);
                 var producer =

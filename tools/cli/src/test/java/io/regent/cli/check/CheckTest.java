@@ -65,6 +65,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each run also asserts that no znode has changed: see {@link CheckedCluster#run}. */
+@Tag("thorough")
 class CheckTest {
     private static final String AS_BROKER = "regent.node.roles=broker,controller";
 
@@ -330,7 +331,6 @@ class CheckTest {
     }
 
     @Test
-    @Tag("thorough")
     void aStoredPlanThatWouldStartIsAWarningUntilItIsPausedOrCancelled() throws Exception {
         cluster.createRoots();
         cluster.register(BrokerZnode.PARENT, 1, Optional.empty());
@@ -353,7 +353,6 @@ class CheckTest {
     }
 
     @Test
-    @Tag("thorough")
     void maintenanceAndHealingThatATakeoverWouldBeginAreWarnings() throws Exception {
         cluster.createRoots();
         cluster.register(BrokerZnode.PARENT, 1, Optional.empty());

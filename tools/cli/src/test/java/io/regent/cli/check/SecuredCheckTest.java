@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** ZooKeeper with TLS, a login and ACLs, and a broker with SASL_SSL and an authorizer. */
+@Tag("thorough")
 class SecuredCheckTest {
     private static final String LOGIN = "listener.name.sasl_ssl.plain.sasl.jaas.config";
 

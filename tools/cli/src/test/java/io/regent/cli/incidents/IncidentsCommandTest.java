@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class IncidentsCommandTest {
     private static final Map<String, String> CONTROLLED =
             Map.of("controlled.shutdown.enable", "true", "controlled.shutdown.max.retries", "1");

@@ -28,10 +28,12 @@ import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands against three brokers, each of which is the preferred leader of one partition with three replicas. */
+@Tag("thorough")
 class MaintenanceTest {
     private static CommandCluster cluster;
 

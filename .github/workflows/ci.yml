@@ -4,18 +4,27 @@ on:
   push:
     branches: [main]
   pull_request:
+  # The long level runs every night, and on request.
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        # ".ci/run long" runs "mvn verify -Plong".
+        part: ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '["long"]' || '["verify", "unit", "failover", "kafka", "rest"]') }}
     runs-on: ubuntu-latest
     # .ci/run installs Debian's packages as root, and its tests create namespaces and mounts. The init process reaps killed nodes.
     container:
       image: debian:trixie
       options: --privileged --init
-    timeout-minutes: 90
+    timeout-minutes: ${{ matrix.part == 'long' && 180 || 45 }}
     steps:
       - run: apt-get update -qq && apt-get install -y -qq git ca-certificates procps
       - uses: actions/checkout@v4
@@ -25,9 +34,16 @@ jobs:
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       - uses: mamba-org/setup-micromamba@v2
-      - run: bash .ci/run
+      - run: bash .ci/run ${{ matrix.part }}
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-times-${{ matrix.part }}
+          path: target/test-times
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-output
-          path: "**/target/test-output"
+          name: test-output-${{ matrix.part }}
+          path: |
+            target/ci
+            **/target/**/test-output

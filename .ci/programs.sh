@@ -1,0 +1,78 @@
+# shellcheck shell=bash
+# Installs what a fresh Debian machine lacks for the tests, and sets JAVA_HOME and PATH. .ci/run reads this file, and defines "fail".
+
+newest_jdk() {
+    local home version best=0 found=""
+    for home in "${JAVA_HOME:-}" /usr/lib/jvm/*; do
+        [ -x "$home/bin/javac" ] || continue
+        version=$("$home/bin/javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p')
+        if [ "${version:-0}" -gt "$best" ]; then
+            best=$version
+            found=$home
+        fi
+    done
+    [ "$best" -ge 21 ] && echo "$found"
+}
+
+installed_index=""
+try_install() {
+    [ -n "$installed_index" ] || apt-get update -qq
+    installed_index=yes
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "$@" >/dev/null
+}
+
+install() {
+    try_install "$@" || fail "cannot install $*, which the tests need. Install it by hand, or run this script as root."
+}
+
+command -v mvn >/dev/null || install maven
+newest_jdk >/dev/null || try_install openjdk-25-jdk-headless || install openjdk-21-jdk-headless
+JAVA_HOME=$(newest_jdk) || fail "no JDK of version 21 or newer was found under /usr/lib/jvm"
+export JAVA_HOME
+
+# Installs a package of conda-forge into a directory. Debian has no package of micromamba, and this script downloads no program by
+# itself. Without micromamba, the checks that need the package are skipped, and say so.
+install_from_conda() {
+    command -v micromamba >/dev/null || return 0
+    rm -rf "$2"
+    micromamba create -y -q -p "$2" --override-channels -c conda-forge "$1" || fail "cannot install $1 from conda-forge, which the tests need"
+}
+
+# The linters of scripts.
+type git shellcheck flake8 >/dev/null 2>&1 || install git shellcheck flake8
+
+# Clients: librdkafka and kafkajs.
+command -v kcat >/dev/null || install kcat
+[ -d /usr/share/doc/libsasl2-modules-gssapi-mit ] || install libsasl2-modules-gssapi-mit
+[ -d /usr/lib/python3/dist-packages/confluent_kafka ] || install python3-confluent-kafka
+type node npm >/dev/null 2>&1 || install nodejs npm
+
+# Debian's librdkafka is too old for the consumer protocol, so a current one comes from conda-forge.
+librdkafka=$PWD/it-tests/target/librdkafka
+"$librdkafka/bin/python" -c 'import confluent_kafka' 2>/dev/null || install_from_conda python-confluent-kafka=2.14 "$librdkafka"
+
+# Debian has no package of Helm.
+PATH=$PATH:$PWD/dist/target/helm/bin
+command -v helm >/dev/null || install_from_conda kubernetes-helm=4.2.0 "$PWD/dist/target/helm"
+
+# The pages and the metrics.
+type chromium chromedriver >/dev/null 2>&1 || install chromium chromium-driver
+type prometheus promtool >/dev/null 2>&1 || install prometheus
+
+# The commands of the guides.
+type curl openssl >/dev/null 2>&1 || install curl openssl
+
+# The completion scripts.
+command -v zsh >/dev/null || install zsh
+
+# One test runs a drill with German system messages.
+if ! locale -a | grep -i '^de_DE.utf' >/dev/null; then
+    install locales
+    localedef -i de_DE -f UTF-8 de_DE.UTF-8 || fail "cannot create the locale de_DE.UTF-8, which a test needs"
+fi
+
+# The Debian package, and drills in network namespaces.
+type adduser ip systemd-analyze >/dev/null 2>&1 || install adduser iproute2 systemd
+
+# A test that does not find its program now fails instead of being skipped.
+export REGENT_TEST_PROGRAMS_REQUIRED=true

@@ -232,7 +232,7 @@ public final class ClusterImage {
         return offlineReplicas.getOrDefault(brokerId, HashTreePSet.empty());
     }
 
-    /** Whether any live broker has a replica in a failed log directory. */
+    /** Whether any live or suspected broker has a replica in a failed log directory. */
     public boolean hasFailedLogDirectory() {
         return !offlineReplicas.isEmpty();
     }

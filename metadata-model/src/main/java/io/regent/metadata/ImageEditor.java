@@ -105,25 +105,23 @@ public final class ImageEditor {
 
     /** Adds a broker or replaces its registration. A new broker epoch resets its shutdown and its offline replicas. */
     public ImageEditor putBroker(BrokerRegistration broker) {
-        BrokerRegistration before = brokers.get(broker.id());
-        if (before == null || before.epoch() != broker.epoch()) {
-            forgetBrokerState(broker.id());
-        }
+        forgetUnlessSameEpoch(broker.id(), Optional.of(broker));
         brokers = brokers.plus(broker.id(), broker);
         touchedBrokers.add(broker.id());
         return this;
     }
 
-    /** Removes a broker, with its shutdown and its offline replicas. */
+    /** Removes a live broker, with its shutdown. {@link #setSuspected} decides whether its offline replicas stay. */
     public ImageEditor removeBroker(int brokerId) {
         brokers = brokers.minus(brokerId);
-        forgetBrokerState(brokerId);
+        shuttingDown = shuttingDown.minus(brokerId);
         touchedBrokers.add(brokerId);
         return this;
     }
 
     /**
-     * Replaces the set of suspected brokers. They are not among the live brokers.
+     * Replaces the set of suspected brokers. They are not among the live brokers, but keep their offline replicas for
+     * as long as their registrations last.
      *
      * @param registrations of those that still have one
      */
@@ -132,6 +130,9 @@ public final class ImageEditor {
         brokerIds.forEach(id -> all.put(id, Optional.empty()));
         registrations.forEach(broker -> all.replace(broker.id(), Optional.of(broker)));
         suspected = HashTreePMap.from(all);
+        offlineReplicas.keySet().stream()
+                .filter(id -> !brokers.containsKey(id))
+                .forEach(id -> forgetUnlessSameEpoch(id, all.getOrDefault(id, Optional.empty())));
         return this;
     }
 
@@ -152,9 +153,12 @@ public final class ImageEditor {
         return this;
     }
 
-    private void forgetBrokerState(int brokerId) {
-        shuttingDown = shuttingDown.minus(brokerId);
-        offlineReplicas = offlineReplicas.minus(brokerId);
+    private void forgetUnlessSameEpoch(int brokerId, Optional<BrokerRegistration> next) {
+        Optional<BrokerRegistration> known = broker(brokerId).or(() -> base.registration(brokerId));
+        if (!known.map(BrokerRegistration::epoch).equals(next.map(BrokerRegistration::epoch))) {
+            shuttingDown = shuttingDown.minus(brokerId);
+            offlineReplicas = offlineReplicas.minus(brokerId);
+        }
     }
 
     /** Marks a live broker as shutting down: it is no longer elected. */

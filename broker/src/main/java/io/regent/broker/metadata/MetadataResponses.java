@@ -66,7 +66,7 @@ public final class MetadataResponses {
                 .setOfflineReplicas(offline(partition));
     }
 
-    /** When a broker dies, the controller does not resend the partitions whose ISR that broker had already left. */
+    /** A broker's death is announced before its partitions, and a controller of Regent 0.10 leaves some of them out. */
     private List<Integer> offline(PartitionMetadata partition) {
         for (int replica : partition.replicas()) {
             if (!snapshot.isAlive(replica)) {

@@ -2,8 +2,10 @@ package io.regent.controller.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Table;
 import io.regent.controller.core.decision.BrokerQuery;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Decision;
@@ -122,6 +124,7 @@ class ControllerPropertyTest {
         private final Set<Integer> dead = new TreeSet<>();
         private final Set<Integer> answered = new TreeSet<>();
         private final Map<Integer, Long> lastEpochs = new TreeMap<>();
+        private final Table<Integer, PartitionId, Replicas> announcedOffline = HashBasedTable.create();
         private Outstanding outstanding;
         private ClusterImage image = ClusterImage.EMPTY;
         private Controller controller;
@@ -406,11 +409,34 @@ class ControllerPropertyTest {
             });
         }
 
+        private void checkOfflineReplicasAreAnnounced(ClusterImage now) {
+            PartitionSet.ofAll(now).forEach(partition -> {
+                if (now.state(partition).exists() && !now.isBeingDeleted(partition.topic())) {
+                    now.brokers()
+                            .keySet()
+                            .forEach(broker -> assertThat(announcedOffline.get(broker, partition))
+                                    .as("the offline replicas of %s on broker %s", partition, broker)
+                                    .isEqualTo(offline(now, partition)));
+                }
+            });
+        }
+
+        private static Replicas offline(ClusterImage now, PartitionId partition) {
+            return now.assignment(partition).replicas().filter(id -> !now.isReplicaOnline(id, partition));
+        }
+
         private void step(Event event) {
             zooKeeper.writeObserved(event);
             Decision decision = controller.step(image, event);
             Invariants.check(decision.delta().before(), decision, unclean);
-            controller.commits(decision).forEachRemaining(commit -> zooKeeper.apply(commit.writes()));
+            controller.commits(decision).forEachRemaining(commit -> {
+                zooKeeper.apply(commit.writes());
+                commit.announcements()
+                        .updateMetadata()
+                        .forEach((broker, partitions) -> partitions.forEach(partition ->
+                                announcedOffline.put(broker, partition, offline(decision.image(), partition))));
+            });
+            checkOfflineReplicasAreAnnounced(decision.image());
             checkCrashedLeaders(decision);
             outstanding.add(decision);
             image = decision.image();

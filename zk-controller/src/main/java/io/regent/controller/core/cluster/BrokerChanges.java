@@ -151,6 +151,7 @@ public record BrokerChanges(ControllerSettings settings, Term term) {
         PartitionSet changed = PartitionSet.of(after)
                 .minus(PartitionSet.of(before))
                 .plus(PartitionSet.of(before).minus(PartitionSet.of(after)));
+        changed.forEach(builder::announceState);
         changed.forEach(decider::decide);
         WarningList warnings = new WarningList();
         event.refused()

@@ -32,7 +32,8 @@ import java.util.TreeSet;
  *   <li>A leader wrote a state itself: UpdateMetadata to all.
  *   <li>A broker has lost a log directory: LeaderAndIsr of all it holds, whose response names what is gone.
  *   <li>Only the ISR changed: UpdateMetadata to all; the leader learns it from the response to its AlterPartition.
- *   <li>A broker started: all its metadata and replicas at once, at the end, and its partitions to the others.
+ *   <li>A broker started: all its metadata and replicas at once, at the end.
+ *   <li>A replica went offline or came back, also outside the ISR: UpdateMetadata to all.
  *   <li>A broker came, went or moved: the live brokers, to all.
  *   <li>A term began: the new controller, to all; what changed, as it becomes durable; then everything else, to all.
  *   <li>A broker shuts down: it continues as a follower of what it led, and stops what it followed.
@@ -176,8 +177,8 @@ public final class BrokerNotifications {
             parts.updateMetadata(others, changed);
         }
         Announcements announcements = parts.build();
+        changed.forEachTopic(announcedMetadata::addAll);
         if (beginsTerm) {
-            changed.forEachTopic(announcedMetadata::addAll);
             announcements
                     .leaderAndIsr()
                     .forEach((broker, replicas) -> replicas.forEachTopic(
@@ -285,26 +286,13 @@ public final class BrokerNotifications {
         }
     }
 
-    /**
-     * The partitions of the started brokers that this step has not changed. The other brokers still list those replicas
-     * as offline.
-     */
-    private PartitionSet backOnline() {
+    /** The partitions of the brokers that came or went in this step, whose lists of offline replicas have changed. */
+    private PartitionSet ofChangedBrokers() {
         PartitionSet.Builder partitions = PartitionSet.builder();
-        for (int broker : started) {
-            after.topicsOf(broker).stream()
-                    .filter(topic -> !after.isBeingDeleted(topic.name()))
-                    .forEach(topic -> {
-                        Optional<TopicImage> was = before.topic(topic.name());
-                        for (int number = 0; number < topic.partitionCount(); number++) {
-                            PartitionState state = topic.state(number);
-                            if (topic.assignment(number).replicas().contains(broker)
-                                    && state.exists()
-                                    && state.equals(ZnodeChanges.stateIn(was, number))) {
-                                partitions.add(new PartitionId(topic.name(), number));
-                            }
-                        }
-                    });
+        for (int broker : delta.brokers()) {
+            if (started.contains(broker) || !after.isLive(broker)) {
+                holdings(after, broker).forEachTopic(partitions::addAll);
+            }
         }
         return partitions.build();
     }
@@ -319,6 +307,12 @@ public final class BrokerNotifications {
         notices.brokersToQuery().stream()
                 .filter(broker -> !targets.contains(broker))
                 .forEach(broker -> announceReplicasOf(parts, broker, PartitionSet.EMPTY));
+        PartitionSet sent = announcedMetadata.build();
+        PartitionSet unsent =
+                beginsTerm ? PartitionSet.EMPTY : ofChangedBrokers().minus(sent);
+        if (!unsent.isEmpty()) {
+            parts.updateMetadata(others, unsent);
+        }
         if (targets.isEmpty()) {
             return parts.build();
         }
@@ -326,13 +320,8 @@ public final class BrokerNotifications {
         PartitionSet all = PartitionSet.lazily(() -> known(image));
         parts.complete(targets);
         parts.updateMetadata(started, all);
-        PartitionSet online = beginsTerm ? PartitionSet.EMPTY : backOnline();
-        if (!online.isEmpty()) {
-            parts.updateMetadata(others, online);
-        }
         if (beginsTerm) {
-            PartitionSet known = announcedMetadata.build();
-            parts.updateMetadata(others, PartitionSet.lazily(() -> all.minus(known)));
+            parts.updateMetadata(others, PartitionSet.lazily(() -> all.minus(sent)));
         }
         SortedMap<Integer, PartitionSet> announced = Parts.built(announcedReplicas);
         // These brokers must be sent all their replicas, as their response names those that are offline.

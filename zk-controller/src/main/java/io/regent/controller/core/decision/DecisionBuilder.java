@@ -163,7 +163,7 @@ public final class DecisionBuilder {
         editor.setState(partition, editor.state(partition));
     }
 
-    /** Sends all brokers the state of this partition, which another client wrote. */
+    /** Sends all brokers the metadata of this partition, even if this step leaves its state as it is. */
     public void announceState(PartitionId partition) {
         touch(partition);
         learned.add(partition);

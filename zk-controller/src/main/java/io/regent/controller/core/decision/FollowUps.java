@@ -14,8 +14,8 @@ import java.util.TreeSet;
 /**
  * What follows from a step that the difference of its images does not show. Immutable.
  *
- * @param statesToAnnounce partitions whose state another client wrote: it is sent to all brokers, though nothing is
- *     written
+ * @param statesToAnnounce partitions whose state another client wrote, or whose offline replicas changed: they are sent
+ *     to all brokers, even if nothing is written
  * @param brokersToQuery live brokers that are sent a LeaderAndIsr of all their replicas, as their response names those
  *     that are offline
  * @param queries to be sent when the decision is durable

@@ -5,14 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
+import io.regent.it.fixtures.PeerProxies;
 import io.regent.local.node.RegentLauncher;
 import io.regent.local.process.Signal;
 import io.regent.testing.TcpProxy;
-import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -25,10 +24,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Brokers that work in part, under the load of a producer with acks=all. Each broker has an inter-broker listener name
- * of its own, so that each direction between two brokers has its own proxy.
- */
+/** Brokers that work in part, under the load of a producer with acks=all. */
 @Tag("thorough")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class UnreliableBrokerIT {
@@ -42,45 +38,20 @@ class UnreliableBrokerIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    private record Way(int from, int to) {}
-
-    private static final Map<Way, TcpProxy> PROXIES = new HashMap<>();
+    private static final PeerProxies PROXIES = new PeerProxies();
     private static ItCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
         cluster = ItCluster.startZooKeeperFor(BROKERS.size(), SETTINGS, new RegentLauncher());
-        for (int broker : BROKERS) {
-            configure(broker);
-        }
+        PROXIES.addTo(cluster);
         cluster.restore();
-    }
-
-    private static void configure(int broker) throws IOException {
-        String clients = "PLAINTEXT://127.0.0.1:" + cluster.portOf(broker);
-        List<String> listeners = new ArrayList<>(List.of(clients));
-        List<String> advertised = new ArrayList<>(List.of(clients));
-        for (int from : BROKERS) {
-            int port = TestPorts.next();
-            TcpProxy proxy = TcpProxy.onTestPort(port);
-            PROXIES.put(new Way(from, broker), proxy);
-            listeners.add("FROM" + from + "://127.0.0.1:" + port);
-            advertised.add("FROM" + from + "://127.0.0.1:" + proxy.port());
-        }
-        cluster.configure(
-                broker,
-                "inter.broker.listener.name=FROM" + broker,
-                "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,FROM1:PLAINTEXT,FROM2:PLAINTEXT,FROM3:PLAINTEXT",
-                "listeners=" + String.join(",", listeners),
-                "advertised.listeners=" + String.join(",", advertised));
     }
 
     @AfterAll
     static void stop() throws IOException {
         cluster.close();
-        for (TcpProxy proxy : PROXIES.values()) {
-            proxy.close();
-        }
+        PROXIES.close();
     }
 
     /** The leader and the follower are positions in a list of the brokers that begins with the controller. */
@@ -94,9 +65,9 @@ class UnreliableBrokerIT {
         int follower = brokers.get(followerAt);
         int third = brokers.get(3 - leaderAt - followerAt);
         String topic = create("cut-" + leaderAt + "-" + followerAt, leader, follower, third);
-        List<TcpProxy> cut = new ArrayList<>(List.of(PROXIES.get(new Way(follower, leader))));
+        List<TcpProxy> cut = new ArrayList<>(List.of(PROXIES.between(follower, leader)));
         if (bothWays) {
-            cut.add(PROXIES.get(new Way(leader, follower)));
+            cut.add(PROXIES.between(leader, follower));
         }
         try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
             load.awaitMore(500);

@@ -319,6 +319,11 @@ public final class SocketPeerWatch implements PeerWatch {
     }
 
     @Override
+    public boolean decidesAlone() {
+        return timeouts.hangMs() > 0;
+    }
+
+    @Override
     public ConnectionState connectionState(int brokerId) {
         return contacts.getOrDefault(brokerId, ConnectionState.CONNECTING);
     }

@@ -373,6 +373,7 @@ public final class Candidate {
     public void replaceIfController(PeerWatch.Dead dead, int epoch) {
         if (settings.candidacy() == Candidacy.NEVER
                 || silentNodes.isThisNodeSuspected()
+                || reachability.missesMost()
                 || fitness.disqualification().isPresent()) {
             removeIfController(dead, epoch);
         } else if (isFollowed(dead)) {

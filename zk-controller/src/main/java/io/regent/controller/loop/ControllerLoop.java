@@ -156,7 +156,6 @@ public final class ControllerLoop {
     private final Queue<Inbound> inbox = new ConcurrentLinkedQueue<>();
 
     private final CurrentPhase phase;
-    private final RollCalls rollCalls;
     private final Peers peers;
     private final Deregistrations deregistrations;
     private final DeathReports deathReports;
@@ -211,11 +210,11 @@ public final class ControllerLoop {
         this.timeline = new TermTimeline(settings.nodeId());
         this.clock = new TermClock(timeline, ports.timers(), metrics, history);
         this.phase = new CurrentPhase(ports.timers(), this::post);
-        this.rollCalls = new RollCalls(settings.nodeId(), ports.peers(), phase::afterInAnyPhase);
+        RollCalls rollCalls = new RollCalls(settings.nodeId(), ports.peers(), phase::afterInAnyPhase);
         this.peers = new Peers(ports.peers(), rollCalls, this::nodesObserved);
         this.deregistrations = new Deregistrations(ports.store(), peers);
         DeathListener deaths = new DeathListener();
-        this.deathReports = new DeathReports(ports, phase, peers, deaths);
+        this.deathReports = new DeathReports(ports, phase, peers, rollCalls, deaths);
         this.silentNodes = new SilentNodes(settings, ports, peers, deaths);
         this.observer = settings.onlyObserves()
                 ? Optional.of(new ObservedVerdicts(settings, given, phase, deaths))
@@ -377,7 +376,7 @@ public final class ControllerLoop {
             case PeerWatch.Dead dead -> deathReports.died(dead);
             case PeerWatch.Revived revived -> deathReports.revived(revived);
             case PeerWatch.Answered answer -> {
-                rollCalls.answered(answer);
+                deathReports.answered(answer);
                 if (activeTerm != null) {
                     activeTerm.rollCallAnswered();
                 }

@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.detect.verdict.DeathReports;
 import io.regent.controller.detect.verdict.RollCalls;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.metadata.RollCall;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the core learns about the brokers that are still alive after a verdict, and when. */
 class RollCallTest extends PeerFixture {
@@ -56,8 +61,8 @@ class RollCallTest extends PeerFixture {
         core.steps.clear();
         die(4);
 
-        var unused = loop.submit(new ControllerRequests.Shutdown(2, epochOf(2)));
         answer(2);
+        var unused = loop.submit(new ControllerRequests.Shutdown(2, epochOf(2)));
         answer(3);
 
         assertThat(core.steps.getFirst()).isInstanceOf(Event.BrokersObserved.class);
@@ -88,7 +93,7 @@ class RollCallTest extends PeerFixture {
         peers.answer(2, epochOf(2), earlier);
         pass(RollCalls.MAX_WAIT_MS);
 
-        assertThat(lastObserved().rollCall()).isEqualTo(new RollCall(Set.of(3, 4), Set.of(1)));
+        assertThat(lastObserved().rollCall()).isEqualTo(new RollCall(Set.of(4), Set.of(1)));
     }
 
     @Test
@@ -109,6 +114,7 @@ class RollCallTest extends PeerFixture {
 
         peers.hang(4, epochOf(4));
         run();
+        answer(2);
         pass(RollCalls.MAX_WAIT_MS);
 
         assertThat(suspected()).containsOnly(4);
@@ -129,5 +135,57 @@ class RollCallTest extends PeerFixture {
                         Event.ClusterLoaded.class,
                         first -> assertThat(first.loaded().rollCall())
                                 .isEqualTo(new RollCall(Set.of(4), Set.of(1, 2, 3))));
+    }
+
+    @Test
+    void aStandbyReplacesTheControllerOnlyAfterAnotherNodeHasAnswered() {
+        deliver(new StoreEvent.ElectionLost(OptionalInt.of(2)));
+
+        die(2);
+        pass(60_000);
+        assertThat(store.replacedControllers).isEmpty();
+        assertThat(store.removedControllers).isEmpty();
+
+        answer(3);
+        assertThat(store.replacedControllers).containsExactly(2);
+    }
+
+    @Test
+    void aControllerThatLosesAllPeersSuspectsNoneAlsoWhileTheyReturnOneByOne() {
+        becomeActive();
+        List.of(2, 3, 4).forEach(this::die);
+        pass(5_000);
+
+        for (int broker : List.of(2, 3, 4)) {
+            peers.revive(broker, epochOf(broker));
+            answer(broker);
+            pass(1_000);
+            assertThat(loop.status().suspected()).isEmpty();
+        }
+    }
+
+    @Test
+    void aPeerThatStaysAwayWhenTheOthersReturnIsSuspected() {
+        becomeActive();
+        List.of(2, 3, 4).forEach(this::die);
+        peers.revive(2, epochOf(2));
+        peers.revive(3, epochOf(3));
+        answer(2);
+
+        pass(DeathReports.RECONNECT_MS);
+        answer(2);
+
+        assertThat(loop.status().suspected()).containsOnly(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, false, false", "2, true, true", "3, true, false"})
+    void aNodeActsWithoutAnAnswerOnlyIfItHasOnePeerAndMayDecideAlone(int nodes, boolean decidesAlone, boolean acts) {
+        peers.decidesAlone = decidesAlone;
+        deliver(observed(IntStream.rangeClosed(1, nodes).toArray()), new StoreEvent.ElectionLost(OptionalInt.of(2)));
+
+        die(2);
+
+        assertThat(store.replacedControllers.contains(2)).isEqualTo(acts);
     }
 }

@@ -87,6 +87,8 @@ public record BrokerChanges(ControllerSettings settings, Term term) {
         DecisionBuilder builder =
                 new DecisionBuilder(now.edit().setAvoided(event.brokerIds()).image(), term);
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
+        // A suspected leader may be waiting for the answer of a successor that is avoided now.
+        decider.decideAllOf(now.suspected());
         for (TopicImage topic : now.topics()) {
             if (topic.isReassigning() && !now.isBeingDeleted(topic.name())) {
                 for (int number = 0; number < topic.partitionCount(); number++) {

@@ -105,7 +105,7 @@ public final class ElectionRules {
         int successor = successorAmong(survivors).orElse(NO_LEADER);
         if (survivors.contains(state.leader())) {
             // A suspected leader may still serve, so it gives way only to a member that can learn of its election.
-            return isOnline(state.leader()) || !isReachable(successor) ? state.leader() : successor;
+            return isOnline(state.leader()) || !hasAnswered(successor) ? state.leader() : successor;
         }
         return state.hasLeader() || isOnline(successor) ? successor : NO_LEADER;
     }
@@ -132,8 +132,7 @@ public final class ElectionRules {
      * among them the leader. A smaller ISR would accept no more writes. While the minimum is unknown, nobody leaves.
      */
     private Replicas afterVerdicts(int leader, Replicas isr) {
-        Replicas answered =
-                isr.filter(id -> isReachable(id) && image.rollCall().answered().contains(id));
+        Replicas answered = isr.filter(this::hasAnswered);
         if (!answered.contains(leader)) {
             return isr;
         }
@@ -240,6 +239,10 @@ public final class ElectionRules {
 
     private boolean isEligible(int id) {
         return image.isReplicaEligible(id, partition);
+    }
+
+    private boolean hasAnswered(int id) {
+        return isReachable(id) && image.rollCall().answered().contains(id);
     }
 
     private boolean isReachable(int id) {

@@ -3,21 +3,35 @@ package io.regent.controller.detect.verdict;
 import io.regent.controller.loop.port.LoopPorts;
 import io.regent.controller.loop.port.PeerWatch;
 import io.regent.controller.loop.state.CurrentPhase;
-import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Decides which reports of dead processes the loop acts on. Used by the loop only.
+ * Decides which of this node's own reports of dead processes become verdicts. Used by the loop only.
  *
- * <p>A process that dies closes all its connections, so a report is put off while the controller's own connection to
- * the broker is open. The report is checked again until that connection closes, or the node responds or is gone.
+ * <p>A report passes two checks, and is dropped if the node responds or is gone before that:
+ *
+ * <ol>
+ *   <li>The controller's own connection to the broker must have closed, because a dying process closes all of them.
+ *   <li>Another node must then answer a roll call. A node that has lost its own way to its peers sees the same as if
+ *       they had all died, so without an answer it leaves the decision to the ZooKeeper sessions.
+ * </ol>
  */
 public final class DeathReports {
+    private static final Logger LOG = LoggerFactory.getLogger(DeathReports.class);
 
     /** The initial interval between checks of the controller's connection, which a kernel may need a while to close. */
     public static final long RECHECK_MS = 10;
 
-    /** After this time the checks become rare. */
+    /** When this node's way to its peers returns, the detector has tried each of them again within this time. */
+    public static final long RECONNECT_MS = 3_000;
+
+    /** After this time the checks become rare, and a report that nobody has confirmed is logged. */
     private static final long FREQUENT_CHECKS_MS = 1_000;
 
     private static final long LATER_RECHECK_MS = 1_000;
@@ -33,46 +47,91 @@ public final class DeathReports {
     private final LoopPorts ports;
     private final CurrentPhase phase;
     private final Peers peers;
+    private final RollCalls rollCalls;
     private final Listener listener;
-    /** Reports that the controller's own connection contradicts so far, by broker. */
-    private final Map<Integer, PeerWatch.Dead> unconfirmed = new HashMap<>();
 
-    public DeathReports(LoopPorts ports, CurrentPhase phase, Peers peers, Listener listener) {
+    /** The reports that are not verdicts yet, by node id. */
+    private final Map<Integer, PeerWatch.Dead> unconfirmed = new TreeMap<>();
+
+    /** The nodes whose reports have passed the first check. */
+    private final Set<Integer> awaitingAnswer = new HashSet<>();
+
+    private long reconnectingUntilMs = Long.MIN_VALUE;
+
+    public DeathReports(LoopPorts ports, CurrentPhase phase, Peers peers, RollCalls rollCalls, Listener listener) {
         this.ports = ports;
         this.phase = phase;
         this.peers = peers;
+        this.rollCalls = rollCalls;
         this.listener = listener;
     }
 
     /** A node was reported dead. */
     public void died(PeerWatch.Dead dead) {
         unconfirmed.put(dead.brokerId(), dead);
-        check(dead, ports.timers().nowMs());
+        awaitingAnswer.remove(dead.brokerId());
+        checkConnection(dead, ports.timers().nowMs());
     }
 
     /** A node that was reported dead is alive. */
     public void revived(PeerWatch.Revived revived) {
         unconfirmed.remove(revived.brokerId());
+        if (awaitingAnswer.remove(revived.brokerId()) && !pending().isEmpty()) {
+            // The other reports may be just as wrong, so that node's answer must not confirm them yet.
+            reconnectingUntilMs = ports.timers().nowMs() + RECONNECT_MS;
+            phase.afterInAnyPhase(RECONNECT_MS, rollCalls::begin);
+        }
         peers.revived(revived);
         listener.revived(revived.brokerId(), "it is responding");
     }
 
-    private void check(PeerWatch.Dead dead, long reportedMs) {
-        if (!dead.equals(unconfirmed.get(dead.brokerId()))) {
+    /** Records an answer to a roll call, and confirms the reports that have waited for it. */
+    public void answered(PeerWatch.Answered answer) {
+        if (rollCalls.answered(answer) && ports.timers().nowMs() >= reconnectingUntilMs) {
+            pending().stream()
+                    .filter(dead -> awaitingAnswer.contains(dead.brokerId()))
+                    .forEach(this::confirm);
+        }
+    }
+
+    private List<PeerWatch.Dead> pending() {
+        unconfirmed.values().removeIf(dead -> !peers.isWatched(dead));
+        return List.copyOf(unconfirmed.values());
+    }
+
+    private void checkConnection(PeerWatch.Dead dead, long reportedMs) {
+        if (!pending().contains(dead)) {
             return;
         }
-        if (!peers.isWatched(dead)) {
-            unconfirmed.remove(dead.brokerId());
-            return;
-        }
-        long ageMs = ports.timers().nowMs() - reportedMs;
-        if (dead.sign() != PeerWatch.Sign.CLOSED_CONNECTIONS || !ports.link().isConnected(dead.brokerId())) {
-            unconfirmed.remove(dead.brokerId());
-            peers.died(dead);
-            listener.died(dead);
-        } else {
+        if (dead.sign() == PeerWatch.Sign.CLOSED_CONNECTIONS && ports.link().isConnected(dead.brokerId())) {
+            long ageMs = ports.timers().nowMs() - reportedMs;
             phase.afterInAnyPhase(
-                    ageMs < FREQUENT_CHECKS_MS ? RECHECK_MS : LATER_RECHECK_MS, () -> check(dead, reportedMs));
+                    ageMs < FREQUENT_CHECKS_MS ? RECHECK_MS : LATER_RECHECK_MS,
+                    () -> checkConnection(dead, reportedMs));
+            return;
+        }
+        rollCalls.begin();
+        if (ports.peers().decidesAlone() && peers.nodes().size() <= 2) {
+            confirm(dead);
+        } else {
+            awaitingAnswer.add(dead.brokerId());
+            phase.afterInAnyPhase(FREQUENT_CHECKS_MS, () -> warnIfUnconfirmed(dead));
+        }
+    }
+
+    private void confirm(PeerWatch.Dead dead) {
+        unconfirmed.remove(dead.brokerId());
+        awaitingAnswer.remove(dead.brokerId());
+        peers.died(dead);
+        listener.died(dead);
+    }
+
+    private void warnIfUnconfirmed(PeerWatch.Dead dead) {
+        if (pending().contains(dead)) {
+            LOG.warn(
+                    "Node {} appears to be dead, but no other node confirms that this node's own network works."
+                            + " It keeps its roles until another node responds or its ZooKeeper session ends.",
+                    dead.brokerId());
         }
     }
 }

@@ -28,9 +28,9 @@ public final class ObservedVerdicts implements DeathReports.Listener, SilentNode
     private final Listener listener;
 
     public ObservedVerdicts(NodeSettings settings, LoopPorts ports, CurrentPhase phase, Listener listener) {
-        this.peers = new Peers(
-                ports.peers(), new RollCalls(settings.nodeId(), PeerWatch.NONE, phase::afterInAnyPhase), nodes -> {});
-        this.deaths = new DeathReports(ports, phase, peers, this);
+        RollCalls rollCalls = new RollCalls(settings.nodeId(), ports.peers(), phase::afterInAnyPhase);
+        this.peers = new Peers(ports.peers(), rollCalls, nodes -> {});
+        this.deaths = new DeathReports(ports, phase, peers, rollCalls, this);
         this.silentNodes = new SilentNodes(settings, ports, peers, this);
         this.listener = listener;
     }
@@ -44,7 +44,7 @@ public final class ObservedVerdicts implements DeathReports.Listener, SilentNode
             case PeerWatch.Dead dead -> deaths.died(dead);
             case PeerWatch.Revived revived -> deaths.revived(revived);
             case PeerWatch.Silence silence -> silentNodes.silent(silence);
-            case PeerWatch.Answered answer -> {}
+            case PeerWatch.Answered answer -> deaths.answered(answer);
         }
     }
 

@@ -210,9 +210,10 @@ public final class Peers {
                 .image();
     }
 
+    /** Records a verdict. For this node's own reports, {@link DeathReports} has already begun the roll call. */
     void died(PeerWatch.Dead dead) {
-        rollCalls.begin();
         if (dead.sign() == PeerWatch.Sign.SILENCE) {
+            rollCalls.begin();
             silent.add(dead.brokerId());
         } else {
             deaths.put(dead.brokerId(), new Death(dead, NEVER));

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Finds out which nodes are still alive after a verdict. Standbys call the roll too, so that the answers arrive while
- * one of them is being elected. Used by the loop only.
+ * Finds out which nodes are still alive after a death or a silence was found. Standbys call the roll too, so that the
+ * answers arrive while one of them is being elected. Used by the loop only.
  */
 public final class RollCalls {
 
@@ -42,10 +42,12 @@ public final class RollCalls {
         delays.after(MAX_WAIT_MS, () -> timedOut = Math.max(timedOut, number));
     }
 
-    public void answered(PeerWatch.Answered answer) {
+    /** Records an answer, and returns whether it belongs to the latest roll call. */
+    boolean answered(PeerWatch.Answered answer) {
         if (answer.number() == latest) {
             answers.merge(answer.brokerId(), answer.brokerEpoch(), Math::max);
         }
+        return answer.number() == latest;
     }
 
     boolean hasAnswered(BrokerRegistration node) {

@@ -3,7 +3,10 @@ package io.regent.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
 import io.regent.metadata.znode.ControllerZnode;
+import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,11 +60,12 @@ class FencedBrokerTest {
 
     /** No real controller runs during the reports, so only the fence can make the leader refuse. */
     @Test
-    void aReportedBrokerRefusesWritesThatAnotherReplicaCanTakeOverUntilItsRolesAreConfirmed() throws Exception {
+    void aReportedBrokerAcceptsWritesOnlyWhileZooKeeperNamesItAsTheLeader() throws Exception {
         startCluster().shutdown();
         await().atMost(PATIENCE).until(() -> zooKeeper.exists(ControllerZnode.PATH, false) == null);
         create(zooKeeper, ControllerZnode.PATH, ControllerZnode.encode(2, 0));
         long epoch = epochOf(1);
+        storeLeader(2);
 
         try (ZooKeeper witnesses = new ZooKeeper(cluster.zooKeeperConnect(), 10_000, event -> {})) {
             for (int witness : List.of(8, 9)) {
@@ -70,13 +74,18 @@ class FencedBrokerTest {
             }
             await().atMost(PATIENCE).until(() -> write(REPLICATED) == Errors.NOT_LEADER_OR_FOLLOWER);
             assertThat(write(UNREPLICATED)).isEqualTo(Errors.NONE);
+            storeLeader(1);
+            await().atMost(PATIENCE).until(() -> write(REPLICATED) == Errors.NONE);
         }
 
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> epochOf(1) > epoch);
-        assertThat(write(REPLICATED)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-        zooKeeper.delete(ControllerZnode.PATH, -1);
-        cluster.start(4, Map.of("regent.node.roles", "controller"));
-        await().atMost(PATIENCE).until(() -> write(REPLICATED) == Errors.NONE);
+        storeLeader(2);
+        await().atMost(PATIENCE).until(() -> write(REPLICATED) == Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(epochOf(1)).isEqualTo(epoch);
+    }
+
+    private void storeLeader(int leader) throws Exception {
+        byte[] state = PartitionStateZnode.encode(PartitionState.first(leader, Replicas.of(leader), 1));
+        zooKeeper.setData(PartitionStateZnode.path(REPLICATED, 0), state, -1);
     }
 
     @Test

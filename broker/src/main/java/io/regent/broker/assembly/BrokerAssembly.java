@@ -403,7 +403,7 @@ public final class BrokerAssembly {
         return new Member(
                 cluster,
                 registration,
-                new NodeRegistration(config, cluster, evidence),
+                new NodeRegistration(brokerId, config, cluster, evidence),
                 outgoing,
                 controlPlane,
                 metrics,
@@ -596,6 +596,7 @@ public final class BrokerAssembly {
                         replicaSelector()),
                 new ControllerEpochGuard(
                         controller::knownEpoch, self.cluster().znodes()::controllerEpoch, epochChecks));
+        registrar.startFence(replicas.partitions()::leaderEpochs);
         PartSettings.follow(configuration.dynamic(), replicas);
         self.metrics().become(BrokerState.RECOVERY);
         loadLogs(self, storage, configuration.feeds(), replicas);

@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.broker.log.PartitionLog;
 import io.regent.controller.loop.port.UnreliablePeers;
-import io.regent.metadata.LeaderConfirmation;
+import io.regent.metadata.PartitionId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +70,6 @@ public final class Partition {
     private volatile int followedPartitionEpoch = NO_EPOCH;
     private volatile boolean leaderLost;
     private volatile boolean hasCaughtUp;
-    private volatile LeaderConfirmation confirmation = LeaderConfirmation.NONE;
 
     Partition(TopicPartition topicPartition, PartitionContext context) {
         this.topicPartition = topicPartition;
@@ -80,6 +79,10 @@ public final class Partition {
 
     public TopicPartition topicPartition() {
         return topicPartition;
+    }
+
+    PartitionId id() {
+        return new PartitionId(topicPartition.topic(), topicPartition.partition());
     }
 
     public Optional<PartitionLog> log() {
@@ -241,26 +244,14 @@ public final class Partition {
         return isNewEpoch;
     }
 
-    /**
-     * Records that the controller has named this broker as the leader. It counts only if this broker leads in that
-     * leader epoch. One thread at a time.
-     */
-    public void confirmLeader(int namedLeaderEpoch, LeaderConfirmation next) {
-        if (isLeader() && namedLeaderEpoch == leaderEpoch) {
-            confirmation = confirmation.followedBy(next);
-        }
-    }
-
-    /**
-     * Whether another broker may have become the leader without this broker knowing. The fence lasts until the
-     * controller confirms the leader.
-     */
+    /** Whether another broker may have become the leader, although no controller has said so to this broker. */
     public boolean isFenced() {
         return leader.map(this::isFenced).orElse(false);
     }
 
     private boolean isFenced(LeaderState state) {
-        return !context.allowsWrites().test(confirmation, state.isr().maximalIsr());
+        return !context.fence()
+                .allowsWrites(id(), state.leaderEpoch(), state.isr().maximalIsr());
     }
 
     private void lead(PartitionLog own, LeaderAndIsrPartitionState state) {
@@ -387,7 +378,7 @@ public final class Partition {
             LeaderState state = leader.orElseThrow(this::notLeader);
             if (isFenced(state)) {
                 throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " rejects writes to "
-                        + topicPartition + " until the controller confirms that it is still the leader");
+                        + topicPartition + " until ZooKeeper confirms that it is still the leader");
             }
             // The topic's own settings, such as min.insync.replicas, may forbid what the broker's defaults allow.
             if (context.logs().hasProvisionalConfig(topicPartition)) {

@@ -4,9 +4,8 @@ import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.loop.port.UnreliablePeers;
-import io.regent.metadata.LeaderConfirmation;
+import io.regent.metadata.PartitionId;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -15,7 +14,6 @@ import java.util.function.Supplier;
  *
  * @param time for lag times, pauses and timeouts
  * @param brokerEpoch this broker's present epoch, the czxid of its registration
- * @param allowsWrites whether a leader with the given confirmation and maximal ISR may accept writes
  */
 public record PartitionContext(
         ReplicaSettings settings,
@@ -24,12 +22,17 @@ public record PartitionContext(
         MetadataCache metadata,
         AlterPartitionChannel isrChanges,
         LongSupplier brokerEpoch,
-        BiPredicate<LeaderConfirmation, Set<Integer>> allowsWrites,
+        Fence fence,
         Supplier<UnreliablePeers> unreliablePeers,
         DelayedOperations operations,
         ReplicaMetrics metrics,
         TopicTraffic traffic,
         ReplicationThrottles throttles) {
+
+    /** Decides whether a leader may accept writes. */
+    public interface Fence {
+        boolean allowsWrites(PartitionId partition, int leaderEpoch, Set<Integer> maximalIsr);
+    }
 
     public int brokerId() {
         return settings.brokerId();

@@ -1,8 +1,11 @@
 package io.regent.broker.replica;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.metadata.PartitionId;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,6 +37,13 @@ public final class PartitionRegistry {
 
     public List<Partition> leading() {
         return online.values().stream().filter(Partition::isLeader).toList();
+    }
+
+    /** The leader epoch of each partition that this broker leads. It takes no lock. */
+    public Map<PartitionId, Integer> leaderEpochs() {
+        Map<PartitionId, Integer> epochs = new HashMap<>();
+        online().forEach(each -> each.leaderState().ifPresent(led -> epochs.put(each.id(), led.leaderEpoch())));
+        return epochs;
     }
 
     /** The topics of which this broker has a partition online. */

@@ -20,7 +20,7 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
     private enum Obstacle {
         OFFLINE("its replica is offline, and still counts as in sync"),
         NO_ROLE("it is named as the leader, but does not have that role"),
-        FENCED("it waits for the controller to confirm that it still leads"),
+        FENCED("it waits for ZooKeeper to confirm that it still leads"),
         UNREAD_SETTINGS("it has not read the topic's configuration"),
         UNDER_MIN_ISR("fewer replicas than min.insync.replicas are in sync"),
         UNREACHED_MEMBER("it waits for a member of the ISR that is suspected or cut off");

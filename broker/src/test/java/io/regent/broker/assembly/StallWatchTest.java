@@ -24,7 +24,7 @@ class StallWatchTest {
             long stalledMs,
             long hangTimeoutMs,
             boolean replaced) {
-        Standing standing = new Standing(reported, controller, 2, 1, Set.of(2, 3));
+        Standing standing = new Standing(reported, controller, Set.of(2, 3));
 
         assertThat(StallWatch.isReplaced(standing, stalledMs, hangTimeoutMs)).isEqualTo(replaced);
     }

@@ -221,7 +221,7 @@ public final class ControllerLoop {
                 : Optional.empty();
         this.cuts = new PartialCuts(settings.nodeId(), peers, silentNodes);
         this.flapping = new FlappingNodes(ports.timers(), phase::afterInAnyPhase);
-        this.standing = new StandingReporter(settings.nodeId(), peers, silentNodes, () -> status.knownEpoch());
+        this.standing = new StandingReporter(settings.nodeId(), peers, silentNodes);
         BrokerSurveys surveys = new BrokerSurveys(ports.link(), phase, this::post);
         this.reachability = new BrokerReachability(settings.nodeId(), ports, peers, surveys);
         this.fitness = new NodeFitness(settings, ports.link(), phase, peers, reachability, surveys);
@@ -585,9 +585,6 @@ public final class ControllerLoop {
 
         @Override
         public void ownVerdictChanged(boolean suspected) {
-            // Update the standing before the same reports make other brokers suspected: the controller may already have
-            // elected one of those brokers.
-            standing.update();
             if (suspected && activeTerm != null) {
                 resign(Candidate.REPORTED_SILENT);
                 candidate.runForController();

@@ -201,17 +201,6 @@ class SilentNodeTest extends PeerFixture {
     }
 
     @Test
-    void aBrokerThatIsReportedTogetherWithThisNodeCountsAsLiveAtTheVerdict() {
-        List<Standing> standings = recordStandings();
-        Set<PeerWatch.Silent> both = Set.of(registration(1), registration(2));
-        deliver(new StoreEvent.SilenceObserved(new SilenceReports(Map.of(3, both, 4, both, 5, both))));
-        assertThat(standings).allMatch(Standing::reported);
-        assertThat(standings)
-                .extracting(Standing::otherLiveBrokers)
-                .containsExactly(Set.of(2, 3, 4, 5), Set.of(3, 4, 5));
-    }
-
-    @Test
     void aSilentControllerResignsAndRunsAgainOnlyWhenItIsHeard() {
         becomeActive();
         int elections = store.elections;

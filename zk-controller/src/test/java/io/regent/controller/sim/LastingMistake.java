@@ -137,7 +137,7 @@ final class LastingMistake {
         }
         SimNode leader = world.nodes().get(state.leader());
         SimBroker.Replica led = leader.broker().replicas().get(partition);
-        return led != null && led.leaderEpoch == state.leaderEpoch() && leader.acceptsWrites(led);
+        return led != null && led.leaderEpoch == state.leaderEpoch() && leader.acceptsWrites(partition, led);
     }
 
     private void require(boolean holds, String otherwise) {

@@ -4,7 +4,6 @@ import io.regent.controller.link.transport.BrokerResponse;
 import io.regent.controller.sim.check.BrokerSafetyChecks;
 import io.regent.controller.sim.check.SafetyChecks;
 import io.regent.metadata.KnownBrokers;
-import io.regent.metadata.LeaderConfirmation;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
@@ -95,8 +94,6 @@ public final class SimBroker {
          * The broker epochs of the requested members, when they had caught up; Regent's leaders send them (KIP-903).
          */
         Map<Integer, Long> requestedEpochs = Map.of();
-
-        LeaderConfirmation confirmation = LeaderConfirmation.NONE;
 
         /** How many records this leader has committed in its leader epoch; -1 until all of its ISR have fetched. */
         int highWatermark = -1;
@@ -228,7 +225,6 @@ public final class SimBroker {
                                 .setTopicName(hasIds ? "" : state.topicName())
                                 .setPartitionIndex(state.partitionIndex())
                                 .setErrorCode(become(state, id).code()));
-                confirmLeader(state, request);
             });
         }
         return new LeaderAndIsrResponse(data, request.version());
@@ -241,12 +237,15 @@ public final class SimBroker {
         return data.topics().find(topicId).partitionErrors();
     }
 
-    private void confirmLeader(LeaderAndIsrPartitionState state, LeaderAndIsrRequest request) {
-        Replica replica = replicas.get(new PartitionId(state.topicName(), state.partitionIndex()));
-        if (replica != null && state.leader() == node.id() && state.leaderEpoch() == replica.leaderEpoch) {
-            replica.confirmation = replica.confirmation.followedBy(
-                    new LeaderConfirmation(request.brokerEpoch(), request.controllerId(), request.controllerEpoch()));
-        }
+    /** The leader epoch of each partition that this broker leads. */
+    Map<PartitionId, Integer> leaderEpochs() {
+        Map<PartitionId, Integer> epochs = new TreeMap<>();
+        replicas.forEach((partition, replica) -> {
+            if (replica.leader == node.id()) {
+                epochs.put(partition, replica.leaderEpoch);
+            }
+        });
+        return epochs;
     }
 
     private Errors become(LeaderAndIsrPartitionState state, Uuid topicId) {

@@ -286,8 +286,8 @@ public final class SimNode {
     }
 
     private void startRegentNode() {
-        WriteFence writeFence =
-                new WriteFence(() -> regentRegistration.orElseThrow().registerAgain());
+        WriteFence writeFence = new WriteFence(session, id, broker::leaderEpochs);
+        session.addListener(writeFence);
         fence = Optional.of(writeFence).filter(any -> role.isBroker());
         BrokerRegistrar registrar = new BrokerRegistrar(
                 session,
@@ -410,19 +410,23 @@ public final class SimNode {
         fence.ifPresent(own -> session.thread().execute(() -> own.standingChanged(now)));
     }
 
-    /** Whether this Regent broker can know that another member of the ISR may lead in its place. */
-    boolean knowsOfSuspicion(SimBroker.Replica led) {
+    /** Whether this Regent broker can know that it is suspected, and that it has been replaced as the leader. */
+    boolean knowsOfSuspicion(PartitionId partition, SimBroker.Replica led) {
         return fence.isPresent()
                 && !stopping
                 && session.isConnected()
                 && (standing.reported() || !isRegistered())
                 && standing.controller() == Standing.ControllerKind.OTHER_REGENT_NODE
-                && standing.otherLiveBrokers().stream().anyMatch(led.isr::contains);
+                && led.isr.size() > 1
+                && Optional.ofNullable(world.safetyChecks().states().get(partition))
+                        .filter(stored -> stored.leader() != id)
+                        .isPresent();
     }
 
-    public boolean acceptsWrites(SimBroker.Replica led) {
+    public boolean acceptsWrites(PartitionId partition, SimBroker.Replica led) {
         Set<Integer> maximalIsr = Set.copyOf(led.isr.union(led.requestedIsr).toList());
-        return fence.map(own -> own.allowsWrites(led.confirmation, maximalIsr)).orElse(true);
+        return fence.map(own -> own.allowsWrites(partition, led.leaderEpoch, maximalIsr))
+                .orElse(true);
     }
 
     /** Its process or its session has ended. */

@@ -72,7 +72,7 @@ final class SimReplication {
         if (inSync.containsAll(replica.isr.union(replica.requestedIsr))) {
             commit(partition, replica);
         }
-        if (node.acceptsWrites(replica)) {
+        if (node.acceptsWrites(partition, replica)) {
             world.producers().writeTo(partition, replica);
             world.acknowledgedByLeaderOnly(node, partition, replica);
         }

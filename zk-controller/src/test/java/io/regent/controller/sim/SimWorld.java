@@ -436,7 +436,7 @@ public final class SimWorld implements AutoCloseable {
                         .filter(active -> canNotify(active, leader))
                         .isPresent();
         brokerSafetyChecks.acknowledgedAlone(leader.id(), partition, isOld);
-        brokerSafetyChecks.acceptedWrite(leader.id(), partition, leader.knowsOfSuspicion(led));
+        brokerSafetyChecks.acceptedWrite(leader.id(), partition, leader.knowsOfSuspicion(partition, led));
     }
 
     private boolean canNotify(SimNode active, SimNode broker) {

@@ -11,16 +11,18 @@ import io.regent.controller.zk.registry.WriteFence;
 import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
-import io.regent.metadata.LeaderConfirmation;
+import io.regent.metadata.PartitionId;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.zk.client.ZkSession;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,17 +48,19 @@ public final class NodeRegistration implements AutoCloseable {
     private final BrokerConfig config;
     private final ZkSession session;
     private final ClusterZnodes znodes;
-    private final WriteFence fence = new WriteFence(this::registerAgain);
+    private final WriteFence fence;
     private final BrokerRegistrar registrar;
     private final BrokerRegistrar preferred;
     private volatile boolean removed;
     private volatile Standing standing = Standing.UNKNOWN;
     private volatile List<Endpoint> advertised = List.of();
+    private volatile Supplier<Map<PartitionId, Integer>> leaderEpochs = Map::of;
 
-    public NodeRegistration(BrokerConfig config, ClusterConnection cluster, ProcessEvidence evidence) {
+    public NodeRegistration(int id, BrokerConfig config, ClusterConnection cluster, ProcessEvidence evidence) {
         this.config = config;
         this.session = cluster.session();
         this.znodes = cluster.znodes();
+        this.fence = new WriteFence(session, id, () -> leaderEpochs.get());
         this.registrar = config.hasBrokerRole()
                 ? new BrokerRegistrar(session, BrokerZnode.PARENT, fence, evidence)
                 : new BrokerRegistrar(session, RegentNodeZnodes.CONTROLLERS, epoch -> {}, evidence);
@@ -107,10 +111,6 @@ public final class NodeRegistration implements AutoCloseable {
         }
     }
 
-    private void registerAgain() {
-        registrar.registerAgain();
-    }
-
     /** As {@link WriteFence#standingChanged}; a controller-only node has no writes to refuse. */
     public void standingChanged(Standing now) {
         standing = now;
@@ -125,8 +125,14 @@ public final class NodeRegistration implements AutoCloseable {
     }
 
     /** As {@link WriteFence#allowsWrites}. */
-    public boolean allowsWrites(LeaderConfirmation confirmation, Set<Integer> isr) {
-        return fence.allowsWrites(confirmation, isr);
+    public boolean allowsWrites(PartitionId partition, int leaderEpoch, Set<Integer> isr) {
+        return fence.allowsWrites(partition, leaderEpoch, isr);
+    }
+
+    /** Tells the fence where it finds the partitions that this broker leads. Call it before {@link #register}. */
+    public void startFence(Supplier<Map<PartitionId, Integer>> source) {
+        leaderEpochs = source;
+        session.addListener(fence);
     }
 
     /**

@@ -7,7 +7,6 @@ import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.fetcher.FetchTarget;
 import io.regent.broker.replica.fetcher.ReplicaFetchers;
 import io.regent.broker.replica.serving.AwaitedFollowers;
-import io.regent.metadata.LeaderConfirmation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -202,23 +201,9 @@ final class ControlRequestProcessor {
         boolean stale = state.leaderEpoch() < partition.leaderEpoch()
                 || (state.leaderEpoch() == partition.leaderEpoch()
                         && state.partitionEpoch() <= partition.partitionEpoch());
-        Errors error = stale
+        return stale
                 ? settleKnownEpoch(partition, state, wantedId, ownId)
                 : takeRole(round, partition, state, wantedId);
-        // Confirm the leader even if the state is not new, because a broker that has registered again may be sent its
-        // roles unchanged.
-        if (state.leader() == context.brokerId()) {
-            partition.confirmLeader(state.leaderEpoch(), confirmationBy(round.request));
-        }
-        return error;
-    }
-
-    /** A request without a broker epoch counts for the present registration, or it could never lift the fence. */
-    private LeaderConfirmation confirmationBy(LeaderAndIsrRequest request) {
-        long brokerEpoch = request.brokerEpoch() == LeaderAndIsrRequest.UNKNOWN_BROKER_EPOCH
-                ? context.brokerEpoch().getAsLong()
-                : request.brokerEpoch();
-        return new LeaderConfirmation(brokerEpoch, request.controllerId(), request.controllerEpoch());
     }
 
     /**

@@ -24,7 +24,6 @@ import io.regent.broker.replica.serving.PreferredReadReplica;
 import io.regent.broker.replica.serving.RecordDeletion;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.loop.port.UnreliablePeers;
-import io.regent.metadata.LeaderConfirmation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -33,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -87,7 +85,6 @@ public final class ReplicaManager implements AutoCloseable {
      *
      * @param isrChanges sends ISR changes to the controller
      * @param brokerEpoch this broker's present epoch: the czxid of its registration
-     * @param allowsWrites see {@link PartitionContext}
      * @param scheduler started already; closed by the caller, after this manager
      * @param sensors closed by the caller, after this manager
      * @param traffic closed by the caller, after this manager
@@ -99,7 +96,7 @@ public final class ReplicaManager implements AutoCloseable {
             MetadataCache metadata,
             AlterPartitionChannel isrChanges,
             LongSupplier brokerEpoch,
-            BiPredicate<LeaderConfirmation, Set<Integer>> allowsWrites,
+            PartitionContext.Fence fence,
             Supplier<UnreliablePeers> unreliablePeers,
             Scheduler scheduler,
             Metrics sensors,
@@ -114,7 +111,7 @@ public final class ReplicaManager implements AutoCloseable {
                 environment.metadata(),
                 environment.isrChanges(),
                 environment.brokerEpoch(),
-                environment.allowsWrites(),
+                environment.fence(),
                 environment.unreliablePeers(),
                 new DelayedOperations(),
                 new ReplicaMetrics(environment.scheduler()),

@@ -17,7 +17,6 @@ import io.regent.broker.replica.ReplicationThrottles;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.loop.port.UnreliablePeers;
-import io.regent.controller.zk.registry.WriteFence;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,8 +64,7 @@ public final class TestBroker implements AutoCloseable {
     public final FakeController controller = new FakeController();
     final MetadataCache metadata = new MetadataCache();
     final AtomicLong brokerEpoch = new AtomicLong(100);
-    /** The test plays the registrar too. */
-    final WriteFence fence = new WriteFence(() -> {});
+    volatile PartitionContext.Fence fence = (partition, leaderEpoch, isr) -> true;
 
     volatile UnreliablePeers unreliablePeers = UnreliablePeers.NONE;
 
@@ -112,7 +110,7 @@ public final class TestBroker implements AutoCloseable {
                         metadata,
                         controller,
                         brokerEpoch::get,
-                        fence::allowsWrites,
+                        (partition, leaderEpoch, isr) -> fence.allowsWrites(partition, leaderEpoch, isr),
                         () -> unreliablePeers,
                         scheduler,
                         new Metrics(clock),
@@ -129,7 +127,7 @@ public final class TestBroker implements AutoCloseable {
                 metadata,
                 controller,
                 brokerEpoch::get,
-                fence::allowsWrites,
+                (partition, leaderEpoch, isr) -> fence.allowsWrites(partition, leaderEpoch, isr),
                 () -> unreliablePeers,
                 new DelayedOperations(),
                 new ReplicaMetrics(scheduler),

@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.PausingSegment;
 import io.regent.broker.log.manager.DiskStalls;
-import io.regent.controller.loop.port.Standing;
 import io.regent.controller.loop.port.UnreliablePeers;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,7 +90,7 @@ class WriteObstaclesTest {
     void aClosedFenceIsAnObstacle() {
         lead(1, 2, 3);
 
-        broker.fence.standingChanged(new Standing(true, Standing.ControllerKind.OTHER_REGENT_NODE, 2, 3, Set.of(2, 3)));
+        broker.fence = (partition, leaderEpoch, isr) -> false;
 
         assertThat(obstacles()).singleElement().asString().contains("confirm that it still leads");
     }

@@ -3,10 +3,8 @@ package io.regent.controller.detect.verdict;
 import io.regent.controller.loop.port.Standing;
 import io.regent.controller.loop.port.Standing.ControllerKind;
 import io.regent.metadata.BrokerRegistration;
-import io.regent.metadata.RegistrationTag;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -18,20 +16,15 @@ public final class StandingReporter {
     private final int nodeId;
     private final Peers peers;
     private final SilentNodes silentNodes;
-    private final IntSupplier knownEpoch;
 
     private Consumer<Standing> listener = standing -> {};
     private Standing last = Standing.UNKNOWN;
     private int controllerId = Standing.NO_CONTROLLER;
 
-    /** The highest broker epoch while the witnesses did not report this node. */
-    private long newestEpochBeforeVerdict = Long.MAX_VALUE;
-
-    public StandingReporter(int nodeId, Peers peers, SilentNodes silentNodes, IntSupplier knownEpoch) {
+    public StandingReporter(int nodeId, Peers peers, SilentNodes silentNodes) {
         this.nodeId = nodeId;
         this.peers = peers;
         this.silentNodes = silentNodes;
-        this.knownEpoch = knownEpoch;
     }
 
     public void setListener(Consumer<Standing> newListener) {
@@ -46,18 +39,7 @@ public final class StandingReporter {
 
     /** Called after the registrations or the witnesses' reports have changed. */
     public void update() {
-        if (!silentNodes.isThisNodeSuspected() && peers.knowsBrokers()) {
-            newestEpochBeforeVerdict = peers.registered().stream()
-                    .mapToLong(BrokerRegistration::epoch)
-                    .max()
-                    .orElse(0);
-        }
-        Standing now = new Standing(
-                silentNodes.isThisNodeSuspected(),
-                controllerKind(),
-                controllerId,
-                knownEpoch.getAsInt(),
-                otherLiveBrokers());
+        Standing now = new Standing(silentNodes.isThisNodeSuspected(), controllerKind(), otherLiveBrokers());
         if (!now.equals(last)) {
             last = now;
             listener.accept(now);
@@ -80,17 +62,8 @@ public final class StandingReporter {
      */
     private Set<Integer> otherLiveBrokers() {
         return peers.registered().stream()
-                .filter(broker -> !hasCrashedSinceVerdict(broker))
                 .map(BrokerRegistration::id)
                 .filter(id -> id != nodeId && !peers.isSuspectedForSilence(id) && !peers.isUnreachable(id))
                 .collect(Collectors.toSet());
-    }
-
-    /** Such a broker may lack records, so the controller moves no partition of a suspected leader to it. */
-    private boolean hasCrashedSinceVerdict(BrokerRegistration broker) {
-        return broker.epoch() > newestEpochBeforeVerdict
-                && broker.tag()
-                        .filter(tag -> tag.previousEpoch() != RegistrationTag.UNCLEAN)
-                        .isEmpty();
     }
 }

@@ -7,22 +7,14 @@ import java.util.Set;
  *
  * @param reported whether the witnesses' reports against this node have reached a verdict
  * @param controller what kind of node holds {@code /controller}
- * @param controllerId the id of that node, or {@link #NO_CONTROLLER}
- * @param controllerEpoch the highest controller epoch known. It is read separately, so it may still be that of the
- *     previous term
  * @param otherLiveBrokers the other brokers that are registered, and are not suspected for their silence
  */
-public record Standing(
-        boolean reported,
-        ControllerKind controller,
-        int controllerId,
-        int controllerEpoch,
-        Set<Integer> otherLiveBrokers) {
+public record Standing(boolean reported, ControllerKind controller, Set<Integer> otherLiveBrokers) {
 
     public static final int NO_CONTROLLER = -1;
 
     /** The standing of a node that has read nothing yet. */
-    public static final Standing UNKNOWN = new Standing(false, ControllerKind.UNKNOWN, NO_CONTROLLER, 0, Set.of());
+    public static final Standing UNKNOWN = new Standing(false, ControllerKind.UNKNOWN, Set.of());
 
     /** The kinds of nodes that can hold {@code /controller}. */
     public enum ControllerKind {

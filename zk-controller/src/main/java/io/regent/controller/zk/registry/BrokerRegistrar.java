@@ -54,15 +54,12 @@ public final class BrokerRegistrar implements ZkSession.Listener {
 
     /** Is notified of changes of the registration, on the session's thread. */
     public interface Listener {
-        /**
-         * This node holds a registration with a new epoch. Not called for a registration that {@link #registerAgain} is
-         * about to replace.
-         */
+        /** This node holds a registration with a new epoch. */
         void registered(long epoch);
 
         /**
-         * The registration that this node held is gone, or is being replaced; {@link #registered} follows when there is
-         * a new one. May be repeated. Not called while ZooKeeper cannot be reached, nor after {@link #unregister}.
+         * The registration that this node held is gone; {@link #registered} follows when there is a new one. May be
+         * repeated. Not called while ZooKeeper cannot be reached, nor after {@link #unregister}.
          */
         default void lost() {}
     }
@@ -94,10 +91,6 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     private final Set<Long> ownSessions = new HashSet<>();
     /** Whether a check is scheduled. */
     private boolean retryPending;
-    /** Whether {@link #registerAgain} was called since the registration was last read. */
-    private boolean renewalRequested;
-    /** The epoch of a registration that has to be replaced, even if this session holds it. */
-    private long obsoleteEpoch = -1;
 
     /** Whether the znode may still have the endpoints from before {@link #advertise}. */
     private boolean outdated;
@@ -138,19 +131,6 @@ public final class BrokerRegistrar implements ZkSession.Listener {
             session.handle().ifPresent(this::began);
         });
         return firstEpoch;
-    }
-
-    /**
-     * Replaces the registration in one transaction, so that the broker gets a new epoch without ever being absent. Does
-     * nothing before {@link #register} and after {@link #unregister}. Any thread.
-     */
-    public void registerAgain() {
-        session.thread().execute(() -> {
-            if (wanted != null) {
-                renewalRequested = true;
-                check();
-            }
-        });
     }
 
     /**
@@ -312,11 +292,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         }
         Optional<Znode> registration = found.registration();
         Optional<Long> ownEpoch = found.ownedBy(handle).registration().map(Znode::czxid);
-        if (renewalRequested) {
-            renewalRequested = false;
-            obsoleteEpoch = ownEpoch.orElse(-1L);
-        }
-        if (ownEpoch.isPresent() && ownEpoch.get() != obsoleteEpoch) {
+        if (ownEpoch.isPresent()) {
             if (outdated) {
                 rewrite(handle, registration.orElseThrow());
             } else {
@@ -326,10 +302,6 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         }
         if (epoch >= 0) {
             listener.lost();
-        }
-        if (ownEpoch.isPresent()) {
-            create(handle, found.removal(), ownEpoch.get());
-            return;
         }
         heldBy = null;
         Calls.then(
@@ -343,7 +315,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
             return;
         }
         if (verdict instanceof Succession.Verdict.Free) {
-            create(handle, found.removal(), epoch);
+            create(handle, found.removal());
             return;
         }
         working = false;
@@ -382,19 +354,14 @@ public final class BrokerRegistrar implements ZkSession.Listener {
                 failure -> failed(handle, failure));
     }
 
-    /**
-     * Creates and sets the znode in one multi, as Kafka does: only the reply to the set contains the czxid.
-     *
-     * @param previousEpoch the last epoch that this process is known to have held, or -1. If the process held a later
-     *     epoch unknowingly, the controller treats the broker as restarted, which is safe
-     */
-    private void create(ZkHandle handle, List<Op> before, long previousEpoch) {
+    /** Creates and sets the znode in one multi, as Kafka does: only the reply to the set contains the czxid. */
+    private void create(ZkHandle handle, List<Op> before) {
         ownSessions.add(handle.sessionId());
         byte[] data = encode(wanted);
         List<Op> ops = new ArrayList<>(before);
         ops.add(ZnodeAcls.create(path(), data, CreateMode.EPHEMERAL));
         if (tags) {
-            ops.add(RegistrationTags.tag(wanted.id(), tag(previousEpoch), evidence.locks()));
+            ops.add(RegistrationTags.tag(wanted.id(), tag(), evidence.locks()));
         }
         ops.add(Op.setData(path(), data, -1));
         Calls.then(
@@ -412,9 +379,10 @@ public final class BrokerRegistrar implements ZkSession.Listener {
                 });
     }
 
-    private RegistrationTag tag(long previousEpoch) {
-        return previousEpoch >= 0
-                ? new RegistrationTag(previousEpoch)
+    /** If this process held a later epoch unknowingly, the controller treats it as restarted, which is safe. */
+    private RegistrationTag tag() {
+        return epoch >= 0
+                ? new RegistrationTag(epoch)
                 : wanted.tag().orElse(new RegistrationTag(RegistrationTag.UNCLEAN));
     }
 
@@ -445,9 +413,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         if (czxid != epoch) {
             epoch = czxid;
             LOG.info("Registered in {} with epoch {}", path(), czxid);
-            if (!renewalRequested) {
-                listener.registered(czxid);
-            }
+            listener.registered(czxid);
             firstEpoch.complete(czxid);
         }
         if (checkAgain) {

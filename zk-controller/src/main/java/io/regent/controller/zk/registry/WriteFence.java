@@ -2,10 +2,25 @@ package io.regent.controller.zk.registry;
 
 import io.regent.controller.loop.port.Standing;
 import io.regent.controller.loop.port.Standing.ControllerKind;
-import io.regent.metadata.LeaderConfirmation;
-import java.util.HashMap;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.znode.BadZnodeException;
+import io.regent.metadata.znode.PartitionStateZnode;
+import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.Znode;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,97 +29,72 @@ import org.slf4j.LoggerFactory;
  * member of the ISR, and may be unable to notify the old leader. The fence stops the old leader from acknowledging
  * records that it would later have to truncate.
  *
- * <p>Each partition has a {@link LeaderConfirmation} from the last request that named this broker as its leader. The
- * state of the fence decides which confirmations count. While the fence is <i>Open</i>, as it is at the start, all
- * count. While it is <i>Closed</i>, none counts. Once it is <i>Reopened</i>, only those count that were sent for the
- * new registration or term. These are the transitions:
+ * <p>The fence closes for all partitions when the broker is reported as silent or loses its registration, unless the
+ * controller is Kafka's, which replaces no leader on suspicion. After the time that a commit may take, the broker reads
+ * the states of its partitions, and opens those that have no other leader in ZooKeeper. A commit may also come at any
+ * later time, so the broker watches each state until a controller sends it another leader epoch.
  *
- * <pre>
- * Open or Reopened to
- *   Closed    when the broker is reported as silent and another Regent node is the controller
- *   Closed    when the broker has lost its registration and the controller is not Kafka's
- *   Reopened  when the broker gets a lower broker epoch, as after a restore of ZooKeeper
- *
- * Closed to
- *   Reopened  for the new broker epoch, when the broker registers and no renewal is due
- *   Reopened  for the new term, when one of Apache Kafka's brokers becomes the controller
- * </pre>
- *
- * <p>A renewal becomes due if the broker is reported while the fence is closed. Once the reports have ended and a
- * Regent controller is known, the fence has the broker register again, and the controller then sends all its roles. No
- * renewal is made under Kafka's controller, which would treat it as a restart and might elect a replica outside the
- * ISR. That controller sends all roles anyway when it takes over.
- *
- * <p>A partition whose confirmation does not count still accepts writes if no other member of its ISR can have taken
- * over. To decide that, the fence records for each other broker which confirmations counted when that broker was last
- * live.
- *
- * <p>These invariants hold:
- *
- * <ul>
- *   <li>The fence is never closed under Kafka's controller, which does not replace a leader on suspicion.
- *   <li>The fence never returns to Open, and no timer reopens it.
- *   <li>A closing stays in force for a partition until a controller confirms the leadership, even if the broker that
- *       may have taken over has died since. This relies on rising broker epochs, so brokers must be restarted after a
- *       restore of ZooKeeper.
- *   <li>A partition whose ISR holds only this broker is never fenced.
- * </ul>
+ * <p>A suspected broker opens nothing while it has no registration, since another process may have its id, or while it
+ * has no connection to ZooKeeper. A partition whose ISR holds only this broker is never fenced.
  *
  * <p>{@link #allowsWrites} is thread-safe; all other methods are for the session's thread.
  */
-public final class WriteFence implements BrokerRegistrar.Listener {
+public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(WriteFence.class);
 
+    /** How long the fence stays closed at least, so that a commit that is on its way arrives before the read. */
+    public static final long COMMIT_WAIT_MS = 1_000;
+
     /**
-     * Defines which confirmations count: those for this broker epoch or a later epoch, and those from this term or a
-     * later term.
+     * How long a reported broker waits to be replaced by a live member of the ISR. That is enough for a new controller
+     * to take over first. If nothing has moved by then, the controller probably cannot reach that member either.
      */
-    private record Threshold(long brokerEpoch, int controllerId, int controllerEpoch) {
-        static final Threshold OPEN = ofRegistration(Long.MIN_VALUE);
-        static final Threshold CLOSED = ofRegistration(Long.MAX_VALUE);
+    public static final long SUCCESSOR_WAIT_MS = 10_000;
 
-        static Threshold ofRegistration(long brokerEpoch) {
-            return new Threshold(brokerEpoch, Standing.NO_CONTROLLER, Integer.MAX_VALUE);
-        }
+    private static final long CHECK_MS = 250;
 
-        static Threshold ofTerm(Standing standing) {
-            return new Threshold(Long.MAX_VALUE, standing.controllerId(), standing.controllerEpoch());
-        }
+    /** One leader epoch of a partition, in which this broker may have been replaced. */
+    private static final class Leadership {
+        final PartitionId partition;
+        final String path;
+        final int leaderEpoch;
+        volatile boolean open;
+        Optional<PartitionState> stored = Optional.empty();
 
-        /**
-         * The controller id is compared because the epoch may be that of the previous controller: see {@link Standing}.
-         */
-        boolean isMetBy(LeaderConfirmation confirmation) {
-            return confirmation.brokerEpoch() >= brokerEpoch
-                    || confirmation.controllerEpoch() > controllerEpoch
-                    || (confirmation.controllerEpoch() == controllerEpoch
-                            && confirmation.controllerId() == controllerId);
+        Leadership(PartitionId partition, int leaderEpoch, boolean open) {
+            this.partition = partition;
+            this.path = PartitionStateZnode.path(partition);
+            this.leaderEpoch = leaderEpoch;
+            this.open = open;
         }
     }
 
-    private final Runnable registerAgain;
+    private final ZkSession session;
+    private final int brokerId;
+    private final Supplier<Map<PartitionId, Integer>> leaderEpochs;
+    private final Watcher watcher = this::changed;
+    private final Map<PartitionId, Leadership> doubted = new ConcurrentSkipListMap<>();
 
-    private volatile Threshold current = Threshold.OPEN;
+    /** The paths of the states that have not changed since their last read began. */
+    private final Set<String> watched = new HashSet<>();
 
-    /**
-     * For each other broker, the threshold that applied when that broker was last live. The map is immutable, and is
-     * written before {@link #current}.
-     */
-    private volatile Map<Integer, Threshold> bySuccessor = Map.of();
-
+    private volatile boolean suspected;
     private Standing standing = Standing.UNKNOWN;
-    private long brokerEpoch = -1;
     private boolean unregistered;
-
-    /** Whether the broker was reported while the fence was closed, and has not requested a new registration since. */
-    private boolean renewalDue;
+    private long closedMs;
+    private boolean reading;
+    private boolean checkPending;
 
     /**
-     * @param registerAgain {@link BrokerRegistrar#registerAgain} of the registrar that has this fence as its listener
+     * The caller adds the fence as a listener to the session and to the registrar.
+     *
+     * @param leaderEpochs provides the partitions that the broker leads, and must not block
      */
-    public WriteFence(Runnable registerAgain) {
-        this.registerAgain = registerAgain;
+    public WriteFence(ZkSession session, int brokerId, Supplier<Map<PartitionId, Integer>> leaderEpochs) {
+        this.session = session;
+        this.brokerId = brokerId;
+        this.leaderEpochs = leaderEpochs;
     }
 
     /**
@@ -112,41 +102,28 @@ public final class WriteFence implements BrokerRegistrar.Listener {
      *
      * @param isr the largest ISR that may be in force
      */
-    public boolean allowsWrites(LeaderConfirmation confirmation, Set<Integer> isr) {
-        return current.isMetBy(confirmation) || !mayBeReplaced(confirmation, isr);
-    }
-
-    private boolean mayBeReplaced(LeaderConfirmation confirmation, Set<Integer> isr) {
-        Map<Integer, Threshold> thresholds = bySuccessor;
-        for (Integer member : isr) {
-            if (!thresholds.getOrDefault(member, Threshold.OPEN).isMetBy(confirmation)) {
-                return true;
-            }
-        }
-        return false;
+    public boolean allowsWrites(PartitionId partition, int leaderEpoch, Set<Integer> isr) {
+        Leadership led = doubted.get(partition);
+        return (led != null && led.leaderEpoch == leaderEpoch ? led.open : !suspected) || isr.size() == 1;
     }
 
     /** The reports against this broker, the controller or the live brokers have changed. */
     public void standingChanged(Standing now) {
         standing = now;
-        if (now.controller() == ControllerKind.KAFKA) {
-            reopenForKafka();
-            return;
+        boolean wasSuspected = suspected;
+        boolean reported = now.reported() && (wasSuspected || now.controller() == ControllerKind.OTHER_REGENT_NODE);
+        suspected = (unregistered || reported) && now.controller() != ControllerKind.KAFKA;
+        if (suspected && !wasSuspected) {
+            LOG.warn(
+                    "{}; it rejects writes to each partition with another in-sync replica until it has read in ZooKeeper"
+                            + " that it is still the leader",
+                    unregistered
+                            ? "This broker has lost its registration"
+                            : "Other nodes report this broker as silent");
+            closedMs = session.thread().nowMs();
+            doubted.clear();
         }
-        if (unregistered) {
-            close("This broker has lost its registration");
-        } else if (now.reported() && now.controller() == ControllerKind.OTHER_REGENT_NODE) {
-            close("Other nodes report this broker as silent");
-        }
-        if (isClosed() || now.controller() == ControllerKind.OTHER_REGENT_NODE) {
-            recordLiveBrokers(current);
-        }
-        if (now.reported()) {
-            renewalDue = isClosed();
-        } else if (renewalDue && now.controller() != ControllerKind.UNKNOWN) {
-            renewalDue = false;
-            registerAgain.run();
-        }
+        check();
     }
 
     @Override
@@ -157,53 +134,113 @@ public final class WriteFence implements BrokerRegistrar.Listener {
 
     @Override
     public void registered(long epoch) {
-        boolean zooKeeperWasRestored = epoch < brokerEpoch;
-        brokerEpoch = epoch;
         unregistered = false;
-        if (isClosed() ? !renewalDue : zooKeeperWasRestored) {
-            reopen(Threshold.ofRegistration(epoch));
-            LOG.info(
-                    "This broker accepts writes again for each partition that the controller confirms for broker epoch {}",
-                    epoch);
+        standingChanged(standing);
+    }
+
+    @Override
+    public void began(ZkHandle handle) {
+        reconnected(handle);
+    }
+
+    @Override
+    public void reconnected(ZkHandle handle) {
+        watched.clear();
+        check();
+    }
+
+    private void changed(WatchedEvent event) {
+        session.thread().execute(() -> {
+            if (watched.remove(event.getPath()) && !reading) {
+                check();
+            }
+        });
+    }
+
+    /** Opens and closes partitions, and reads the states that are due. Repeats itself while anything waits. */
+    private void check() {
+        if (!suspected && doubted.isEmpty()) {
+            return;
+        }
+        long waitedMs = session.thread().nowMs() - closedMs;
+        followRoles(waitedMs);
+        doubted.values().forEach(led -> led.open = isOpen(led, waitedMs));
+        List<Leadership> unread = doubted.values().stream()
+                .filter(led -> !watched.contains(led.path))
+                .toList();
+        if (!unread.isEmpty() && !reading && waitedMs >= COMMIT_WAIT_MS && session.isConnected()) {
+            read(session.handle().orElseThrow(), unread);
+        }
+        if (!checkPending && (suspected || reading || !unread.isEmpty())) {
+            checkPending = true;
+            session.thread().schedule(CHECK_MS, () -> {
+                checkPending = false;
+                check();
+            });
         }
     }
 
-    private void reopenForKafka() {
-        if (isClosed()) {
-            renewalDue = false;
-            reopen(Threshold.ofTerm(standing));
-            LOG.info(
-                    "Apache Kafka's broker {} is now the controller. This broker accepts writes again for each partition"
-                            + " that this controller confirms",
-                    standing.controllerId());
+    /** A role that arrives just after a suspicion may have been sent before it, so its state is watched too. */
+    private void followRoles(long waitedMs) {
+        Map<PartitionId, Integer> epochs = leaderEpochs.get();
+        doubted.values().removeIf(led -> epochs.getOrDefault(led.partition, -1) != led.leaderEpoch);
+        epochs.forEach((partition, epoch) -> {
+            if ((suspected || waitedMs < COMMIT_WAIT_MS) && !doubted.containsKey(partition)) {
+                Leadership led = new Leadership(partition, epoch, !suspected);
+                doubted.put(partition, led);
+                watched.remove(led.path);
+            }
+        });
+    }
+
+    private boolean isOpen(Leadership led, long waitedMs) {
+        boolean isReplaced =
+                led.stored.filter(state -> state.leader() != brokerId).isPresent();
+        if (isReplaced || (suspected && (unregistered || !session.isConnected()))) {
+            return false;
         }
+        boolean awaitsSuccessor = suspected
+                && waitedMs < SUCCESSOR_WAIT_MS
+                && led.stored
+                        .filter(state -> state.isr().stream().anyMatch(standing.otherLiveBrokers()::contains))
+                        .isPresent();
+        return led.open || (!reading && watched.contains(led.path) && !awaitsSuccessor);
     }
 
-    private boolean isClosed() {
-        return current.equals(Threshold.CLOSED);
+    private void read(ZkHandle handle, List<Leadership> unread) {
+        reading = true;
+        unread.forEach(led -> watched.add(led.path));
+        Calls.then(
+                handle.sync(TopicZnode.PARENT)
+                        .thenCompose(
+                                synced -> Calls.pipeline(Calls.batches(unread), 1, some -> readBatch(handle, some))),
+                done -> {
+                    reading = false;
+                    check();
+                },
+                failure -> {
+                    LOG.debug("Cannot read whether this broker still leads; retrying: {}", failure.getMessage());
+                    reading = false;
+                    unread.forEach(led -> watched.remove(led.path));
+                });
     }
 
-    private void close(String reason) {
-        if (!isClosed()) {
-            recordLiveBrokers(Threshold.CLOSED);
-            current = Threshold.CLOSED;
-            LOG.warn(
-                    "{}; it rejects writes until it has registered again and the controller has confirmed its roles."
-                            + " Partitions that no other in-sync replica can take over still accept writes",
-                    reason);
+    private CompletableFuture<Void> readBatch(ZkHandle handle, List<Leadership> batch) {
+        return handle.readAndWatch(batch.stream().map(led -> led.path).toList(), watcher)
+                .thenAccept(found -> {
+                    for (int i = 0; i < batch.size(); i++) {
+                        Leadership led = batch.get(i);
+                        led.stored = found.get(i).flatMap(znode -> decode(led, znode));
+                    }
+                });
+    }
+
+    /** Controllers leave a state alone that cannot be parsed, so the last one still holds. */
+    private static Optional<PartitionState> decode(Leadership led, Znode znode) {
+        try {
+            return Optional.of(PartitionStateZnode.decode(led.partition, znode.data(), znode.version()));
+        } catch (BadZnodeException e) {
+            return led.stored;
         }
-    }
-
-    private void reopen(Threshold threshold) {
-        Map<Integer, Threshold> next = new HashMap<>(bySuccessor);
-        next.replaceAll((id, before) -> before.equals(Threshold.CLOSED) ? threshold : before);
-        bySuccessor = Map.copyOf(next);
-        current = threshold;
-    }
-
-    private void recordLiveBrokers(Threshold threshold) {
-        Map<Integer, Threshold> next = new HashMap<>(bySuccessor);
-        standing.otherLiveBrokers().forEach(id -> next.put(id, threshold));
-        bySuccessor = Map.copyOf(next);
     }
 }

@@ -102,8 +102,8 @@ public final class BrokerSafetyChecks {
     }
 
     /**
-     * @param isSuspected whether this Regent broker reaches ZooKeeper, and is reported there or has lost its
-     *     registration
+     * @param isSuspected whether this Regent broker has been replaced, reaches ZooKeeper, and is reported there or has
+     *     lost its registration
      */
     public void acceptedWrite(int broker, PartitionId partition, boolean isSuspected) {
         Leader leader = new Leader(broker, partition);

@@ -142,7 +142,7 @@ public final class Convergence {
                             || replica.partitionEpoch == state.version()
                             || world.safetyChecks().isRewritten(partition));
             expect(
-                    !agrees || replica.leader != id || world.nodes().get(id).acceptsWrites(replica),
+                    !agrees || replica.leader != id || world.nodes().get(id).acceptsWrites(partition, replica),
                     "leader {} of {} is still fenced",
                     id,
                     partition);

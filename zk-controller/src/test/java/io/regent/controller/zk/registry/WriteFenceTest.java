@@ -1,266 +1,217 @@
 package io.regent.controller.zk.registry;
 
+import static io.regent.controller.loop.port.Standing.ControllerKind.KAFKA;
+import static io.regent.controller.loop.port.Standing.ControllerKind.OTHER_REGENT_NODE;
+import static io.regent.controller.loop.port.Standing.ControllerKind.THIS_NODE;
+import static io.regent.controller.loop.port.Standing.ControllerKind.UNKNOWN;
+import static io.regent.controller.zk.registry.WriteFence.COMMIT_WAIT_MS;
+import static io.regent.controller.zk.registry.WriteFence.SUCCESSOR_WAIT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.loop.port.Standing;
 import io.regent.controller.loop.port.Standing.ControllerKind;
-import io.regent.metadata.LeaderConfirmation;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.znode.PartitionStateZnode;
+import io.regent.zk.client.Calls;
+import io.regent.zk.client.SimulatedZkEnvironment;
+import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSession;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.zookeeper.Op;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * The fence of broker 1, which has broker epoch 10 and leads with the ISR 1, 2. Regent's node 8 is the controller in
- * epoch 4.
- */
+/** The fence of broker 1, which leads a partition with the ISR 1, 2. The time is virtual. */
 class WriteFenceTest {
 
-    private static final int REGENT = 8;
-    private static final int KAFKA = 7;
-    private static final Set<Integer> ISR = Set.of(1, 2);
+    private static final PartitionId PARTITION = new PartitionId("t", 0);
+    private static final String PATH = PartitionStateZnode.path(PARTITION);
+    private static final long LONG_MS = 2 * SUCCESSOR_WAIT_MS;
+    private static final long READ_MS = 1_000;
 
-    private final AtomicInteger renewals = new AtomicInteger();
-    private final WriteFence fence = new WriteFence(renewals::incrementAndGet);
-
-    private Standing standing = new Standing(false, ControllerKind.OTHER_REGENT_NODE, REGENT, 4, Set.of(2, 3));
+    private final SimulatedZkEnvironment zk = new SimulatedZkEnvironment(3);
+    private final ZkHandle controller = zk.handle(zk.session("controller"));
+    private final ZkSession session = zk.session("broker");
+    private int leaderEpoch;
+    private final WriteFence fence = new WriteFence(session, 1, () -> Map.of(PARTITION, leaderEpoch));
 
     @BeforeEach
-    void register() {
+    void lead() {
+        store(1);
+        session.addListener(fence);
         fence.registered(10);
-        fence.standingChanged(standing);
+        withdrawReports();
     }
 
-    private void change(Standing next) {
-        standing = next;
-        fence.standingChanged(next);
+    @AfterEach
+    void close() {
+        zk.close();
     }
 
-    private void reported(boolean reported) {
-        change(new Standing(
-                reported,
-                standing.controller(),
-                standing.controllerId(),
-                standing.controllerEpoch(),
-                standing.otherLiveBrokers()));
+    private void store(int leader) {
+        zk.get(Calls.createMissing(controller, List.of(PATH)));
+        zk.get(controller.set(
+                PATH, PartitionStateZnode.encode(PartitionState.first(leader, Replicas.of(1, 2), 1)), -1));
     }
 
-    private void controller(ControllerKind kind, int id, int epoch) {
-        change(new Standing(standing.reported(), kind, id, epoch, standing.otherLiveBrokers()));
+    private void report(ControllerKind kind, Integer... live) {
+        fence.standingChanged(new Standing(true, kind, Set.of(live)));
     }
 
-    private void noController() {
-        controller(ControllerKind.UNKNOWN, Standing.NO_CONTROLLER, standing.controllerEpoch());
+    private void withdrawReports() {
+        fence.standingChanged(new Standing(false, OTHER_REGENT_NODE, Set.of(2, 3)));
     }
 
-    private void live(Integer... brokers) {
-        change(new Standing(
-                standing.reported(),
-                standing.controller(),
-                standing.controllerId(),
-                standing.controllerEpoch(),
-                Set.of(brokers)));
+    private boolean isOpen() {
+        return fence.allowsWrites(PARTITION, leaderEpoch, Set.of(1, 2));
     }
 
-    private boolean allows(long brokerEpoch) {
-        return fence.allowsWrites(new LeaderConfirmation(brokerEpoch, REGENT, 4), ISR);
+    private void assertStays(boolean open, long forMs) {
+        long endMs = session.thread().nowMs() + forMs;
+        zk.await(() -> isOpen() != open || session.thread().nowMs() >= endMs);
+        assertThat(isOpen()).isEqualTo(open);
     }
 
-    private boolean allowsRoleFrom(int controllerId, int controllerEpoch) {
-        return fence.allowsWrites(new LeaderConfirmation(10, controllerId, controllerEpoch), ISR);
+    private void assertBecomes(boolean open) {
+        long startMs = session.thread().nowMs();
+        zk.await(() -> isOpen() == open);
+        assertThat(session.thread().nowMs() - startMs).isLessThan(READ_MS);
     }
 
-    @Test
-    void aFirstStartIsNotFenced() {
-        assertThat(allows(10)).isTrue();
-        assertThat(renewals).hasValue(0);
+    private void assertOpensAfter(long waitMs) {
+        assertStays(false, waitMs - 1);
+        assertBecomes(true);
     }
 
     @Test
-    void afterALostRegistrationOnlyRolesOfTheNextOneCount() {
+    void aBrokerThatIsReportedWithItsWholeIsrLeadsUntilALateCommit() {
+        report(OTHER_REGENT_NODE, 2, 3);
+        report(OTHER_REGENT_NODE, 3);
+        assertOpensAfter(COMMIT_WAIT_MS);
+        store(1);
+        assertStays(true, LONG_MS);
+        store(2);
+        assertBecomes(false);
+    }
+
+    @Test
+    void aBrokerThatIsCutOffAloneAcceptsNothingBeforeOrAfterASlowFailover() {
+        report(OTHER_REGENT_NODE, 2);
+        report(UNKNOWN, 2);
+        assertStays(false, SUCCESSOR_WAIT_MS - READ_MS);
+        store(2);
+        assertStays(false, LONG_MS);
+        withdrawReports();
+        assertStays(false, LONG_MS);
+        leaderEpoch = 2;
+        assertStays(true, LONG_MS);
+    }
+
+    @Test
+    void theWaitForALiveSuccessorIsBounded() {
+        report(OTHER_REGENT_NODE, 2);
+        assertOpensAfter(SUCCESSOR_WAIT_MS);
+    }
+
+    @Test
+    void theWaitForALiveSuccessorEndsWithTheReportsAndEachVerdictClosesTheFence() {
+        for (int verdict = 0; verdict < 2; verdict++) {
+            report(OTHER_REGENT_NODE, 2);
+            withdrawReports();
+            assertOpensAfter(COMMIT_WAIT_MS);
+        }
+    }
+
+    @Test
+    void aReportedBrokerWithoutARegistrationLeadsOnceItHasRegisteredAgain() {
+        report(OTHER_REGENT_NODE);
+        assertOpensAfter(COMMIT_WAIT_MS);
         fence.lost();
-        assertThat(allows(10)).isFalse();
-        assertThat(allows(15))
-                .as("a registration that was made and removed unseen")
-                .isFalse();
+        assertStays(false, LONG_MS);
         fence.registered(20);
-        assertThat(allows(15)).isFalse();
-        assertThat(allows(20)).isTrue();
-    }
-
-    @Test
-    void aNewRegistrationDoesNotOpenTheFenceWhileReportsStand() {
-        reported(true);
-        fence.lost();
-        fence.registered(20);
-        assertThat(allows(20)).isFalse();
-        assertThat(renewals).hasValue(0);
-    }
-
-    @Test
-    void whenReportsAreWithdrawnTheBrokerRegistersAgainOnceAndWaitsForItsRoles() {
-        reported(true);
-        reported(false);
-        live(2);
-        fence.lost();
-        assertThat(allows(10)).isFalse();
-        fence.registered(20);
-        assertThat(allows(10)).isFalse();
-        assertThat(allows(20)).isTrue();
-        assertThat(renewals).hasValue(1);
-    }
-
-    @Test
-    void theFenceOpensWithALowerEpochAfterZooKeeperWasRestored() {
-        fence.lost();
-        fence.registered(5);
-        assertThat(allows(5)).isTrue();
-    }
-
-    @Test
-    void aLowerEpochAlsoCountsIfZooKeeperWasRestoredUnderKafkasController() {
-        fence.lost();
-        fence.registered(20);
-        controller(ControllerKind.KAFKA, KAFKA, 5);
-        fence.lost();
-        fence.registered(5);
-        assertThat(allows(5)).isTrue();
-    }
-
-    @Test
-    void underKafkasControllerReportsCloseNothingAndRenewNothing() {
-        controller(ControllerKind.KAFKA, KAFKA, 5);
-        reported(true);
-        assertThat(allows(10)).isTrue();
-        reported(false);
-        assertThat(allows(10)).isTrue();
-        assertThat(renewals).hasValue(0);
-    }
-
-    @Test
-    void underKafkasControllerALostRegistrationClosesNothing() {
-        controller(ControllerKind.KAFKA, KAFKA, 5);
-        fence.lost();
-        assertThat(allows(10)).isTrue();
-        fence.registered(20);
-        assertThat(allows(10)).isTrue();
-    }
-
-    @Test
-    void theFenceClosesWhenRegentsControllerTakesOverWhileReportsStand() {
-        controller(ControllerKind.KAFKA, KAFKA, 5);
-        reported(true);
-        noController();
-        assertThat(allowsRoleFrom(KAFKA, 5)).isTrue();
-        controller(ControllerKind.OTHER_REGENT_NODE, REGENT, 6);
-        assertThat(allowsRoleFrom(KAFKA, 5)).isFalse();
-    }
-
-    @Test
-    void aReportedControllerThatKafkasSucceedsIsNeverFenced() {
-        controller(ControllerKind.THIS_NODE, 1, 5);
-        reported(true);
-        noController();
-        controller(ControllerKind.KAFKA, KAFKA, 6);
-        assertThat(allowsRoleFrom(1, 5)).isTrue();
-    }
-
-    @Test
-    void whenKafkasControllerTakesOverItsRolesOpenTheFenceWithoutANewRegistration() {
-        reported(true);
-        controller(ControllerKind.KAFKA, KAFKA, 5);
-        assertThat(allowsRoleFrom(REGENT, 4)).isFalse();
-        assertThat(allowsRoleFrom(KAFKA, 3)).as("a role from an earlier term").isFalse();
-        assertThat(allowsRoleFrom(KAFKA, 5)).isTrue();
-
-        reported(false);
-        controller(ControllerKind.OTHER_REGENT_NODE, REGENT, 6);
-        assertThat(allowsRoleFrom(REGENT, 4)).isFalse();
-        assertThat(allowsRoleFrom(KAFKA, 5)).isTrue();
-        assertThat(allowsRoleFrom(REGENT, 6)).isTrue();
-        assertThat(renewals).hasValue(0);
-    }
-
-    @Test
-    void theRolesOfRegentsTermDoNotCountIfKafkasControllerIsReadBeforeItsEpoch() {
-        reported(true);
-        controller(ControllerKind.KAFKA, KAFKA, 4);
-        assertThat(allowsRoleFrom(REGENT, 4)).isFalse();
-        assertThat(allowsRoleFrom(KAFKA, 5)).isTrue();
-    }
-
-    @Test
-    void withoutAControllerTheRenewalWaitsForRegents() {
-        reported(true);
-        noController();
-        reported(false);
-        assertThat(renewals).hasValue(0);
-        controller(ControllerKind.THIS_NODE, 1, 5);
-        assertThat(renewals).hasValue(1);
-    }
-
-    @Test
-    void aRenewalThatWaitsIsDroppedWhenKafkasControllerIsElected() {
-        reported(true);
-        noController();
-        reported(false);
-        controller(ControllerKind.KAFKA, KAFKA, 5);
-        controller(ControllerKind.OTHER_REGENT_NODE, REGENT, 6);
-        assertThat(renewals).hasValue(0);
-        assertThat(allowsRoleFrom(KAFKA, 5)).isTrue();
-    }
-
-    @Test
-    void aPartitionWithoutAnotherIsrMemberIsNeverFenced() {
-        LeaderConfirmation old = new LeaderConfirmation(10, REGENT, 4);
-        reported(true);
-        assertThat(fence.allowsWrites(old, Set.of(1))).isTrue();
-        fence.lost();
-        reported(false);
-        fence.registered(20);
-        assertThat(fence.allowsWrites(old, Set.of(1))).isTrue();
-    }
-
-    @Test
-    void aPartitionIsFencedFromWhenAnotherIsrMemberIsLiveEvenIfThatDiesAgain() {
-        live(3);
-        reported(true);
-        assertThat(allows(10)).isTrue();
-        live(2, 3);
-        assertThat(allows(10)).isFalse();
-        live(3);
-        assertThat(allows(10)).isFalse();
+        assertBecomes(true);
     }
 
     /** The controller may still suspect a broker whose registration it has removed. */
     @Test
-    void anIsrMemberThatReturnsAfterTheNewRegistrationFencesAnUnconfirmedPartition() {
-        live(3);
+    void theStateIsWatchedAfterANewRegistrationAndInANewSession() {
         fence.lost();
         fence.registered(20);
-        assertThat(allows(10)).isTrue();
-        live(2, 3);
-        assertThat(allows(10)).isFalse();
-        assertThat(allows(20)).isTrue();
+        assertOpensAfter(COMMIT_WAIT_MS);
+        zk.expire(session);
+        assertStays(true, LONG_MS);
+        store(2);
+        assertBecomes(false);
     }
 
     @Test
-    void anIsrMemberThatReturnsUnderKafkasControllerFencesNothing() {
-        live(3);
-        reported(true);
-        controller(ControllerKind.KAFKA, KAFKA, 5);
-        live(2, 3);
-        assertThat(allows(10)).isTrue();
-    }
-
-    @Test
-    void aSecondVerdictWithoutALiveIsrMemberFencesOnlyWhatTheFirstLeftUnconfirmed() {
-        reported(true);
-        reported(false);
+    void aRoleThatArrivesJustAfterANewRegistrationIsWatched() {
+        fence.lost();
         fence.registered(20);
-        live(3);
-        reported(true);
-        assertThat(allows(10)).isFalse();
-        assertThat(allows(20)).isTrue();
+        leaderEpoch = 1;
+        assertStays(true, LONG_MS);
+        store(2);
+        assertBecomes(false);
+    }
+
+    @Test
+    void aRoleThatArrivesDuringTheReportsIsRead() {
+        report(OTHER_REGENT_NODE);
+        assertOpensAfter(COMMIT_WAIT_MS);
+        leaderEpoch = 1;
+        assertThat(isOpen()).isFalse();
+        assertBecomes(true);
+    }
+
+    @Test
+    void aLostConnectionClosesTheFenceOnlyDuringTheReports() {
+        report(OTHER_REGENT_NODE);
+        assertOpensAfter(COMMIT_WAIT_MS);
+        zk.withoutConnection(session, () -> assertBecomes(false));
+        assertBecomes(true);
+        withdrawReports();
+        zk.withoutConnection(session, () -> {
+            assertStays(true, READ_MS);
+            store(2);
+        });
+        assertBecomes(false);
+    }
+
+    @Test
+    void theFenceClosesOnlyOnceAnotherRegentNodeIsTheController() {
+        for (ControllerKind kind : List.of(THIS_NODE, UNKNOWN, KAFKA)) {
+            report(kind, 2);
+            assertThat(isOpen()).isTrue();
+        }
+        fence.lost();
+        assertThat(isOpen()).isTrue();
+        fence.registered(20);
+        report(OTHER_REGENT_NODE, 2);
+        report(KAFKA, 2);
+        assertOpensAfter(COMMIT_WAIT_MS);
+    }
+
+    @Test
+    void aPartitionWithoutAnotherIsrMemberIsNeverFenced() {
+        fence.lost();
+        assertThat(fence.allowsWrites(PARTITION, leaderEpoch, Set.of(1))).isTrue();
+    }
+
+    @Test
+    void garbageOpensNothingButANewTopicOfTheSameNameIsNotFenced() {
+        store(2);
+        fence.lost();
+        fence.registered(20);
+        assertStays(false, LONG_MS);
+        zk.get(controller.set(PATH, new byte[] {'?'}, -1));
+        assertStays(false, LONG_MS);
+        zk.get(controller.multi(List.of(Op.delete(PATH, -1))));
+        store(1);
+        assertBecomes(true);
     }
 }

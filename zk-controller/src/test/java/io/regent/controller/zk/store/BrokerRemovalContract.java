@@ -234,26 +234,4 @@ abstract class BrokerRemovalContract {
         assertThat(tags()).isEmpty();
         assertThat(epochs).hasSize(1);
     }
-
-    @Test
-    void registeringAgainReplacesTheRegistrationAndItsTag() {
-        long first = register("broker");
-        registrar.registerAgain();
-        zk.await(() -> epochs.size() == 2);
-        assertThat(standing()).isEqualTo(epochs.get(1)).isGreaterThan(first);
-        assertOnlyTag(epochs.get(1), first);
-    }
-
-    @Test
-    void registeringAgainSurvivesALostReply() {
-        ZkSession session = zk.session("broker");
-        long first = register(session);
-        zk.get(zk.handle(session).sync(PATH));
-        zk.get(zk.losingReply(session, () -> {
-            registrar.registerAgain();
-            return CompletableFuture.completedFuture(null);
-        }));
-        zk.await(() -> epochs.size() == 2);
-        assertOnlyTag(epochs.get(1), first);
-    }
 }

@@ -4,9 +4,11 @@ import io.regent.broker.replica.AlterPartitionChannel.Confirmed;
 import io.regent.broker.replica.AlterPartitionChannel.Member;
 import io.regent.broker.replica.AlterPartitionChannel.Proposal;
 import io.regent.controller.loop.port.UnreliablePeers;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
@@ -38,6 +40,16 @@ final class IsrProposals {
     /** The last proposal that the controller refused for a stale epoch, kept for {@link #repeatRefused}. */
     private volatile Optional<Sent> refusedAsOld = Optional.empty();
 
+    /** The followers that the controller has refused since the last confirmed change, such as suspected ones. */
+    private final Map<Integer, Refusals> ineligible = new ConcurrentHashMap<>();
+
+    private record Refusals(int count, long lastMs) {
+        /** A single refusal causes no wait, since the controller may learn a moment later that a broker is back. */
+        boolean allowRetry(long nowMs) {
+            return count == 1 || nowMs - lastMs >= RETRY_BACKOFF.backoff(count - 2L);
+        }
+    }
+
     IsrProposals(PartitionContext context, TopicPartition partition, Lock writeLock) {
         this.context = context;
         this.partition = partition;
@@ -63,7 +75,9 @@ final class IsrProposals {
 
     private boolean mayJoin(LeaderState leader, int follower) {
         FollowerState state = leader.followers().get(follower);
+        Refusals refusals = ineligible.get(follower);
         return state != null
+                && (refusals == null || refusals.allowRetry(context.time().hiResClockMs()))
                 && !leader.isRetired()
                 && !leader.isr().isInFlight()
                 && !leader.isr().isr().contains(follower)
@@ -164,6 +178,7 @@ final class IsrProposals {
             }
             // If the partition epoch is the same, the controller already had this ISR. That completes the change too.
             sent.leader.commit(confirmed.isr(), confirmed.partitionEpoch());
+            ineligible.clear();
             context.metrics().isrChanged(sent.change);
             LOG.info(
                     "The ISR of {} is now {} (partition epoch {})",
@@ -219,6 +234,11 @@ final class IsrProposals {
             // The epochs are current and the controller changed nothing: the committed ISR is still valid.
             case OPERATION_NOT_ATTEMPTED, INELIGIBLE_REPLICA -> {
                 sent.leader.withdraw(sent.change);
+                if (sent.change instanceof IsrState.PendingExpand expand) {
+                    long nowMs = context.time().hiResClockMs();
+                    ineligible.compute(
+                            expand.joining(), (id, old) -> new Refusals(old == null ? 1 : old.count + 1, nowMs));
+                }
                 LOG.info(
                         "The controller rejected changing the ISR of {} to {}: {}. Keeping the current ISR.",
                         partition,

@@ -66,6 +66,37 @@ class IsrProposalsTest {
     }
 
     @Test
+    void aFollowerThatIsRefusedAgainAndAgainIsProposedOnceASecond() {
+        refuseBroker3For(5_000);
+
+        assertThat(refuseBroker3For(10_000)).isEqualTo(10);
+    }
+
+    @Test
+    void aRefusedFollowerDoesNotDelayAnother() {
+        broker.lead(2, 1);
+        refuseBroker3For(5_000);
+
+        follow(broker, 2, 0);
+
+        assertThat(broker.controller.waiting()).isOne();
+    }
+
+    /** Lets broker 3 fetch every 50 ms, and returns how many proposals were refused. */
+    private int refuseBroker3For(long durationMs) {
+        int refusals = 0;
+        for (long ms = 0; ms < durationMs; ms += 50) {
+            broker.time.sleep(50);
+            follow(broker, 3, 0);
+            if (broker.controller.waiting() > 0) {
+                broker.controller.refuse(Errors.INELIGIBLE_REPLICA);
+                refusals++;
+            }
+        }
+        return refusals;
+    }
+
+    @Test
     void aFollowerCountsWhileNobodyKnowsWhetherItHasJoined() {
         follow(broker, 3, 0);
         // The controller may have made the change nevertheless, and may elect broker 3 next.

@@ -7,6 +7,8 @@ import java.util.Map;
 /**
  * Limits how often this node reports the same peer as dead, so that wrong reports cannot keep the cluster busy. Beyond
  * the limit only the peer's ZooKeeper session counts. Used by one thread.
+ *
+ * <p>The limit applies only to closed connections. A hang takes a timeout to find, and need not end the session.
  */
 final class DeathReportLimit {
 

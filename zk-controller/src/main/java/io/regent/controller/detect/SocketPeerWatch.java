@@ -51,8 +51,6 @@ public final class SocketPeerWatch implements PeerWatch {
     private final Suspects suspects = new Suspects();
     private final Map<Integer, ConnectionState> contacts = new ConcurrentHashMap<>();
     private final DeathReportLimit limit = new DeathReportLimit();
-    /** The silent peers that are not reported, because they have exceeded the {@link DeathReportLimit}. */
-    private final Set<Integer> unreported = new HashSet<>();
 
     /** The number of the latest roll call, or 0. */
     private long rollCall;
@@ -175,7 +173,6 @@ public final class SocketPeerWatch implements PeerWatch {
         outdated.values().forEach(PeerConnections::close);
         connections.keySet().removeAll(outdated.keySet());
         contacts.keySet().retainAll(wanted.keySet());
-        unreported.retainAll(wanted.keySet());
         meter.watching(wanted.keySet());
         for (BrokerRegistration peer : wanted.values()) {
             if (!connections.containsKey(peer.id())) {
@@ -240,21 +237,11 @@ public final class SocketPeerWatch implements PeerWatch {
                 return;
             }
             meter.disturb();
-            String address = connections.get(brokerId).address();
-            if (limit.allows(brokerId, nowMs())) {
-                LOG.info(
-                        "Broker {} has not responded to heartbeats for {} ms at {}",
-                        brokerId,
-                        timeouts.silenceMs(),
-                        address);
-                unreported.remove(brokerId);
-            } else {
-                LOG.warn(
-                        "Broker {} keeps timing out at {}; falling back to its ZooKeeper session timeout",
-                        brokerId,
-                        address);
-                unreported.add(brokerId);
-            }
+            LOG.info(
+                    "Broker {} has not responded to heartbeats for {} ms at {}",
+                    brokerId,
+                    timeouts.silenceMs(),
+                    connections.get(brokerId).address());
         }
 
         @Override
@@ -273,7 +260,7 @@ public final class SocketPeerWatch implements PeerWatch {
         Set<Integer> missing = new HashSet<>();
         Set<Integer> responding = new HashSet<>(Set.of(nodeId));
         connections.forEach((id, peer) -> {
-            peer.silence().filter(node -> !unreported.contains(id)).ifPresent(silent::add);
+            peer.silence().ifPresent(silent::add);
             // The host of a dead process was reached, so that peer is on neither side of a network partition.
             if (!peer.isDead()) {
                 (peer.isMissing(nowMs) ? missing : responding).add(id);
@@ -291,7 +278,7 @@ public final class SocketPeerWatch implements PeerWatch {
             return;
         }
         meter.disturb();
-        if (limit.allows(report.brokerId(), nowMs())) {
+        if (report.sign() != Sign.CLOSED_CONNECTIONS || limit.allows(report.brokerId(), nowMs())) {
             LOG.info("Broker {} is suspected: {}", report.brokerId(), report.evidence());
             listener.accept(report);
         } else {

@@ -17,11 +17,14 @@ import org.slf4j.LoggerFactory;
  * whose state cannot be read, as they would decide the same again; all other partitions get what they need. Used by the
  * loop only.
  *
- * <p>Forgotten when the node restarts, or the topic is deleted.
+ * <p>A partition is forgotten within {@link #RETRY_MS}, or when its topic is deleted.
  */
 final class AbandonedPartitions {
 
     private static final Logger LOG = LoggerFactory.getLogger(AbandonedPartitions.class);
+
+    /** The cluster may have changed by then. If the decision is still invalid, each attempt costs two terms. */
+    static final long RETRY_MS = 600_000;
 
     private final Map<PartitionId, Reason> reasons = new TreeMap<>();
 
@@ -35,6 +38,14 @@ final class AbandonedPartitions {
                         .ifPresent(topic -> reasons.put(partition, new Reason(topic.id(), violation))));
     }
 
+    boolean isEmpty() {
+        return reasons.isEmpty();
+    }
+
+    void clear() {
+        reasons.clear();
+    }
+
     /** The image with which a term begins, in which nothing is decided about these partitions. */
     ClusterImage leaveAlone(Term term, ClusterImage loaded) {
         reasons.entrySet()
@@ -45,9 +56,10 @@ final class AbandonedPartitions {
         ImageEditor editor = loaded.edit();
         reasons.forEach((partition, reason) -> {
             LOG.error(
-                    "[{}] partition {} is not managed until this node restarts, because a decision on it was invalid: {}",
+                    "[{}] partition {} is not managed for up to {} minutes, because a decision on it was invalid: {}",
                     term,
                     partition,
+                    RETRY_MS / 60_000,
                     reason.violation());
             editor.setState(partition, PartitionState.UNREADABLE);
         });

@@ -335,12 +335,22 @@ public final class ControllerLoop {
                     activeTerm.term(),
                     e.getMessage());
             metrics.decidedInvalidly();
+            if (abandoned.isEmpty()) {
+                phase.afterInAnyPhase(AbandonedPartitions.RETRY_MS, this::retryAbandoned);
+            }
             abandoned.add(activeTerm.image(), e);
             resignAndRunAgain("a decision was invalid");
         } catch (RuntimeException e) {
             LOG.error("[{}] failed to process an event; resigning", activeTerm.term(), e);
             resignAndRunAgain("failed to process an event: " + e);
         }
+    }
+
+    private void retryAbandoned() {
+        if (activeTerm != null && !abandoned.isEmpty()) {
+            renewTerm("the partitions with an invalid decision are tried again");
+        }
+        abandoned.clear();
     }
 
     private void process(Inbound message) {
@@ -463,6 +473,7 @@ public final class ControllerLoop {
             }
             case StoreEvent.ControllerOnlyNodesObserved observed -> {
                 peers.controllerOnlyNodesObserved(observed.controllers());
+                flapping.retain(peers);
                 silentNodes.registrationsChanged();
                 standing.update();
                 fitnessMayHaveChanged();

@@ -39,6 +39,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The peer is a plain server socket: its kernel accepts connections, and the test decides whether it responds. */
@@ -257,6 +258,42 @@ class HeartbeatTest {
 
             assertThat(next()).isEqualTo(new Revived(2, 77));
             readHeartbeat(connection);
+        }
+    }
+
+    /** A broker with a stalled disk keeps its session, so nothing else would ever replace it. */
+    @Test
+    @Tag("thorough")
+    void aPeerIsReportedHoweverOftenItHangs() throws Exception {
+        try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(TIMEOUT_MS, TIMEOUT_MS));
+            watch.start(reports::add);
+            watchBeside(healthy, 77);
+            respond(acceptHeartbeat());
+            // Each round causes two reports.
+            for (int round = 0; round <= DeathReportLimit.MAX_REPORTS / 2; round++) {
+                await().until(() -> reports.stream().anyMatch(Dead.class::isInstance)
+                        && reports.contains(new Silence(Set.of(new Silent(2, true)))));
+                reports.clear();
+                await().until(() -> {
+                    respondToAll();
+                    return reports.contains(Silence.NONE);
+                });
+            }
+        }
+    }
+
+    private void respondToAll() {
+        try {
+            for (Socket connection : accepted) {
+                if (connection.getInputStream().available() > 0) {
+                    readHeartbeat(connection);
+                    respond(connection);
+                }
+            }
+            accept();
+        } catch (IOException e) {
+            // The watch has given up that connection, or has opened no further one.
         }
     }
 

@@ -147,6 +147,19 @@ class InvalidDecisionTest extends LoopFixture {
     }
 
     @Test
+    void thePartitionIsManagedAgainInANewTermAfterAWhile() {
+        decideInvalidly();
+        becomeController(SECOND, ID);
+
+        timers.pass(AbandonedPartitions.RETRY_MS);
+        run();
+
+        assertThat(store.renewals).containsExactly(SECOND);
+        becomeController(new Term(NODE, 7, 7), ID);
+        assertThat(loop.status().image().state(BAD).leader()).isEqualTo(2);
+    }
+
+    @Test
     void aNewTopicOfTheSameNameIsDecidedOn() {
         decideInvalidly();
         becomeController(SECOND, new TopicId(1, 2));

@@ -233,6 +233,18 @@ class UnreliableNodeTest extends PeerFixture {
     }
 
     @Test
+    void aControllerOnlyNodeThatIsGoneDuringAVerdictStartsOver() {
+        deliver(observed(1, 3), new StoreEvent.ControllerOnlyNodesObserved(List.of(broker(2, epochOf(2)))));
+        hangsAndResumes(2);
+        reports(Map.of(1, 2, 3, 2));
+        assertThat(unreliable().flapping()).containsExactly(2);
+
+        deliver(new StoreEvent.ControllerOnlyNodesObserved(List.of()));
+
+        assertThat(unreliable().flapping()).isEmpty();
+    }
+
+    @Test
     void aNewControllerAvoidsANodeThatHasHungRepeatedlyUntilItsWaitEnds() {
         hangsAndResumes(2);
         hangsAndResumes(2);

@@ -51,8 +51,7 @@ public final class RegentConfigs {
     private static final String DISK_STALL_TIMEOUT_MS_DOC =
             "How long a write to a log directory may wait while no other write finishes there, in milliseconds. After"
                     + " that the disk counts as stalled: the broker fails its health checks and does not respond to"
-                    + " heartbeats. If the stall lasts until the broker is declared dead, the broker returns only after the"
-                    + " disk has been quick for ten times this long. With 0, stalls are not detected.";
+                    + " heartbeats. The stall ends as soon as writes finish again. With 0, stalls are not detected.";
 
     public static final String UNSAFE_FAILOVER_ENABLE_CONFIG = "regent.failure.unsafe.failover.enable";
     private static final String UNSAFE_FAILOVER_ENABLE_DOC =

@@ -101,8 +101,7 @@ final class StallWatch implements AutoCloseable {
         if (next == Availability.REPLACED) {
             logging.run(() -> LOG.warn(
                     "This broker counts as dead because of its stalled disk, and disconnects clients whose requests wait."
-                            + " It returns when the disk has been quick for {} ms",
-                    tickMs * DiskStalls.TICKS_TO_RETURN));
+                            + " It returns when the stall ends"));
         } else if (next == Availability.FULL) {
             long lastedMs = stalledMs;
             logging.run(() -> LOG.info(

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -93,6 +94,26 @@ class StalledDiskIT {
     @AfterAll
     static void stop() {
         cluster.close();
+    }
+
+    @Test
+    @Order(0)
+    void deletingATopicWithSlowSyncsIsNoStall() throws Exception {
+        cluster.create(ItCluster.placed("deleted", List.of(List.of(3))));
+        List<String> stalls = cluster.linesWith("has stalled");
+        delaySyncs(3);
+
+        try (Admin admin = cluster.admin()) {
+            admin.deleteTopics(List.of("deleted")).all().get();
+        }
+        cluster.awaitDeleted("deleted");
+
+        assertThat(cluster.linesWith("has stalled")).isEqualTo(stalls);
+    }
+
+    /** One sync stays below the timeout for stalls, and two exceed it. The delay outlasts a stall of the data. */
+    private static void delaySyncs(int broker) {
+        disks.delay(dataOf(broker).getParent(), Set.of(Operation.SYNC), 800);
     }
 
     @Test
@@ -206,10 +227,8 @@ class StalledDiskIT {
         assertThat(get(broker, "/metrics").body()).containsPattern("(?im)^\\S*stalled_?log_?directory_?count\\S* 1");
         awaitStallsInHealth(broker, List.of(broker));
 
-        long restoredNanos = System.nanoTime();
         disks.restore(node);
         awaitReadiness(broker, 200);
-        assertThat(Duration.ofNanos(System.nanoTime() - restoredNanos)).isGreaterThan(Duration.ofSeconds(9));
         await().atMost(ItCluster.TIMEOUT)
                 .until(() -> cluster.logOf(broker).contains("counts as dead because of its stalled disk"));
         cluster.awaitIsr(topic, BROKERS.size());
@@ -274,6 +293,29 @@ class StalledDiskIT {
             load.awaitMore(100);
 
             assertThat(cluster.leadersOf(topic)).isEqualTo(leaders);
+            load.stopAndVerify();
+        }
+    }
+
+    /** This test comes last, since it leaves a broker stopped. */
+    @Test
+    @Order(6)
+    void aSlowDiskReturnsAfterAStallSoThatAnotherBrokerCanStop() throws Exception {
+        String topic = create("needed", Map.of());
+        // A broker that still leads a partition stays in the metadata while it is suspected.
+        cluster.create(ItCluster.placed("unreplicated", List.of(List.of(3))));
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, topic)) {
+            load.awaitMore(100);
+            delaySyncs(3);
+            disks.stall(dataOf(3));
+            load.awaitMore(100);
+            cluster.awaitState(
+                    "an ISR without broker 3", topic, state -> !state.isr().contains(3));
+
+            disks.restore(dataOf(3));
+            cluster.shutDown(2);
+
+            load.awaitMore(100);
             load.stopAndVerify();
         }
     }

@@ -412,7 +412,8 @@ public final class PartitionLog {
     }
 
     public void renameForDeletion() {
-        store.writes().run(() -> rename(() -> maintenance.retireDir(LogDirNames.forDeletion(topicPartition()))));
+        store.writes()
+                .runBookkeeping(() -> rename(() -> maintenance.retireDir(LogDirNames.forDeletion(topicPartition()))));
     }
 
     public void renameForKeeping() {

@@ -14,10 +14,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class PendingWrites {
     /**
      * @param ticksOfOldest how many ticks the oldest unfinished write has seen at least; 0 if there is none
-     * @param ticksWithoutProgress how many ticks have passed since a write has succeeded
+     * @param ticksWithoutProgress how many ticks have passed since a write has succeeded, or nothing but bookkeeping
+     *     was pending
      */
     public record Progress(long ticksOfOldest, long ticksWithoutProgress) {}
 
+    private final AtomicInteger bookkeeping = new AtomicInteger();
     private volatile AtomicInteger current = new AtomicInteger();
     private volatile boolean advanced;
 
@@ -48,6 +50,19 @@ public final class PendingWrites {
         }
     }
 
+    /**
+     * As {@link #run}, for a deletion or a checkpoint. It takes several syncs, whose ends cannot be seen from here, so
+     * the disk is assumed to advance while nothing else waits.
+     */
+    public void runBookkeeping(Runnable write) {
+        bookkeeping.incrementAndGet();
+        try {
+            run(write);
+        } finally {
+            bookkeeping.decrementAndGet();
+        }
+    }
+
     private AtomicInteger begin() {
         AtomicInteger generation = current;
         generation.incrementAndGet();
@@ -70,7 +85,7 @@ public final class PendingWrites {
             ticksOfOldest = older.get() == 0 ? 0 : 1;
         }
         long ticksWithoutProgress = progress.ticksWithoutProgress() + 1;
-        if (advanced) {
+        if (advanced || older.get() + current.get() <= bookkeeping.get()) {
             advanced = false;
             ticksWithoutProgress = 0;
         }

@@ -5,13 +5,10 @@ import io.regent.broker.log.PartitionLog;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -34,8 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class LogDirectory {
     private static final String LOCK_FILE = ".lock";
 
-    private static final String PROBE_FILE = ".probe";
-    private static final int PROBE_BYTES = 4096;
     private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
     private final File dir;
@@ -194,18 +189,6 @@ public final class LogDirectory {
             }
         }
         logStarts.write(starts);
-    }
-
-    /** Writes and syncs a small file, and removes it again. */
-    public void probe() throws IOException {
-        try (FileChannel file = FileChannel.open(
-                dir.toPath().resolve(PROBE_FILE),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.DELETE_ON_CLOSE)) {
-            Utils.writeFully(file, ByteBuffer.allocate(PROBE_BYTES));
-            file.force(true);
-        }
     }
 
     void unlock() {

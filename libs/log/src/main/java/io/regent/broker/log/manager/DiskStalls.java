@@ -1,30 +1,26 @@
 package io.regent.broker.log.manager;
 
 import io.regent.broker.log.LogEnvironment;
+import io.regent.broker.log.PendingWrites.Progress;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Finds the log directories whose disks have stalled, as {@link DiskCondition} decides. One thread calls {@link #tick},
- * which neither blocks nor logs. Any thread may read the result.
+ * Finds the log directories whose disks have stalled. A stall begins and ends by the same measure, so a disk that was
+ * good enough to stay is good enough to return. One thread calls {@link #tick}, which neither blocks nor logs. Any
+ * thread may read the result.
  */
 public final class DiskStalls {
     /** How often {@link #tick} must be called within the time after which a write counts as stalled. */
-    public static final int TICKS_PER_TIMEOUT = DiskCondition.TICKS_PER_TIMEOUT;
+    public static final int TICKS_PER_TIMEOUT = 10;
 
-    /** For how many ticks a disk must be quick before a broker that was replaced returns. */
-    public static final int TICKS_TO_RETURN = DiskCondition.TICKS_TO_RETURN;
+    /** How many timeouts a single write may take while others advance. */
+    private static final int TIMEOUTS_OF_ONE_WRITE = 10;
 
     private final LogDirectories directories;
     private final LogEnvironment environment;
-    private final Map<String, DiskCondition> conditions = new HashMap<>();
-
-    /** The latest probe of each directory. Only one runs at a time, since it may never return. */
-    private final Map<String, Thread> probes = new HashMap<>();
 
     private volatile Set<String> stalled = Set.of();
     private volatile Set<String> refusing = Set.of();
@@ -34,7 +30,7 @@ public final class DiskStalls {
         this.environment = environment;
     }
 
-    /** The paths of the online directories that have stalled and not recovered yet. */
+    /** The paths of the online directories that are stalled now. */
     public Set<String> stalled() {
         return stalled;
     }
@@ -49,29 +45,16 @@ public final class DiskStalls {
 
     /** @param replaced whether the cluster has declared this broker dead */
     public void tick(boolean replaced) {
-        Set<String> found = new HashSet<>();
-        for (LogDirectory dir : directories.live()) {
-            DiskCondition condition = conditions
-                    .getOrDefault(dir.path(), DiskCondition.WORKING)
-                    .next(environment.writesIn(dir.path()).tick(), replaced);
-            conditions.put(dir.path(), condition);
-            if (!condition.equals(DiskCondition.WORKING)) {
-                found.add(dir.path());
-            }
-            if (condition.isProbeDue()) {
-                probes.compute(dir.path(), (path, last) -> last != null && last.isAlive() ? last : startProbe(dir));
-            }
-        }
-        stalled = Set.copyOf(found);
-        found.removeIf(path -> !conditions.get(path).refusesWrites());
-        refusing = Set.copyOf(found);
+        stalled = directories.live().stream()
+                .map(LogDirectory::path)
+                .filter(path -> isStalled(environment.writesIn(path).tick()))
+                .collect(Collectors.toUnmodifiableSet());
+        refusing = replaced ? stalled : Set.of();
     }
 
-    private Thread startProbe(LogDirectory dir) {
-        Runnable probe = () -> directories.onDisk(dir, "testing the disk after a stall", dir::probe);
-        return Thread.ofPlatform()
-                .daemon()
-                .name("disk-probe")
-                .start(() -> environment.writesIn(dir.path()).run(probe));
+    /** Whether a write has waited for the timeout while no other has finished, or for ten timeouts. */
+    static boolean isStalled(Progress progress) {
+        long timeouts = progress.ticksWithoutProgress() >= TICKS_PER_TIMEOUT ? 1 : TIMEOUTS_OF_ONE_WRITE;
+        return progress.ticksOfOldest() > timeouts * TICKS_PER_TIMEOUT;
     }
 }

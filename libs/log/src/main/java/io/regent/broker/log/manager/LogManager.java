@@ -348,7 +348,8 @@ public final class LogManager implements AutoCloseable {
         } finally {
             // Write the checkpoint before any new append. After a crash, recovery would skip new records below a stale
             // recovery point.
-            touched.forEach(dir -> environment.writesIn(dir).run(() -> housekeeping.checkpointRecoveryPoints(dir)));
+            touched.forEach(
+                    dir -> environment.writesIn(dir).runBookkeeping(() -> housekeeping.checkpointRecoveryPoints(dir)));
         }
     }
 
@@ -361,7 +362,9 @@ public final class LogManager implements AutoCloseable {
             // Write the checkpoint only if the log end moved back. Every new replica of a topic under retention moves
             // forward, and a checkpoint for each would take quadratic time.
             if (offset < end) {
-                environment.writesIn(log.logDir()).run(() -> housekeeping.checkpointRecoveryPoints(log.logDir()));
+                environment
+                        .writesIn(log.logDir())
+                        .runBookkeeping(() -> housekeeping.checkpointRecoveryPoints(log.logDir()));
             }
             checkpointIfStartMovedBack(log, start);
         });
@@ -373,7 +376,7 @@ public final class LogManager implements AutoCloseable {
      */
     private void checkpointIfStartMovedBack(PartitionLog log, long formerStart) {
         if (log.logStartOffset() < formerStart) {
-            environment.writesIn(log.logDir()).run(() -> housekeeping.checkpointLogStarts(log.logDir()));
+            environment.writesIn(log.logDir()).runBookkeeping(() -> housekeeping.checkpointLogStarts(log.logDir()));
         }
     }
 
@@ -419,7 +422,7 @@ public final class LogManager implements AutoCloseable {
         gone.stream()
                 .map(PartitionLog::logDir)
                 .distinct()
-                .forEach(dir -> environment.writesIn(dir).run(() -> housekeeping.checkpointAll(dir)));
+                .forEach(dir -> environment.writesIn(dir).runBookkeeping(() -> housekeeping.checkpointAll(dir)));
     }
 
     /**

@@ -127,7 +127,7 @@ class LogManagerTest {
 
     /** The flush of the append stands for the disk, and the watch ticks meanwhile. */
     @Test
-    void aStalledAppendMarksOnlyItsDirectoryUntilProbesHaveBeenQuickForLong() {
+    void aStalledAppendMarksOnlyItsDirectoryUntilItHasFinished() {
         Properties flushEach = new Properties();
         flushEach.put("flush.messages", "1");
         topicConfigs.put(ORDERS.topic(), flushEach);
@@ -142,15 +142,9 @@ class LogManagerTest {
 
         append(log, "2");
 
-        manager.stalls().tick(true);
         assertThat(manager.stalls().stalled()).containsExactly(log.logDir());
-        await().pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofSeconds(60))
-                .until(() -> {
-                    manager.stalls().tick(false);
-                    return manager.stalls().stalled().isEmpty();
-                });
-        await().until(() -> Files.notExists(Path.of(log.logDir(), ".probe")));
+        manager.stalls().tick(true);
+        assertThat(manager.stalls().stalled()).isEmpty();
         assertThat(manager.liveLogDirs()).hasSize(2);
     }
 

@@ -72,6 +72,7 @@ if ! locale -a | grep -i '^de_DE.utf' >/dev/null; then
 fi
 
 # The Debian package, and drills in network namespaces.
+PATH=$PATH:/usr/sbin:/sbin
 type adduser ip systemd-analyze >/dev/null 2>&1 || install adduser iproute2 systemd
 
 # A test that does not find its program now fails instead of being skipped.

@@ -24,17 +24,19 @@ jobs:
     container:
       image: debian:trixie
       options: --privileged --init
-    timeout-minutes: ${{ matrix.part == 'long' && 180 || 45 }}
     steps:
       - run: apt-get update -qq && apt-get install -y -qq git ca-certificates procps
       - uses: actions/checkout@v4
+      # The workspace belongs to the runner's user, and the steps run as root.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/cache@v4
         with:
           path: /root/.m2/repository
-          key: maven-${{ hashFiles('**/pom.xml') }}
+          key: maven-${{ matrix.part }}-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       - uses: mamba-org/setup-micromamba@v2
       - run: bash .ci/run ${{ matrix.part }}
+        timeout-minutes: ${{ matrix.part == 'long' && 180 || 45 }}
       - if: always()
         uses: actions/upload-artifact@v4
         with:

@@ -53,7 +53,8 @@ public final class Programs {
         requirePackage(condaPackage, environment);
     }
 
-    private static File missing(String reason) {
+    /** Skips or fails the test for this reason, and never returns. */
+    public static File missing(String reason) {
         return Boolean.parseBoolean(System.getenv(REQUIRED))
                 ? Assertions.fail(reason + ", and " + REQUIRED + " forbids skipping the test")
                 : Assumptions.abort(reason);

@@ -34,7 +34,7 @@ public final class Costs {
     }
 
     private static long growthOf(String counter, Runnable work) {
-        assumeTrue(Files.isReadable(THREAD_IO));
+        assumeTrue(Files.isReadable(THREAD_IO), "this system has no " + THREAD_IO);
         long before = valueOf(counter);
         work.run();
         return valueOf(counter) - before;

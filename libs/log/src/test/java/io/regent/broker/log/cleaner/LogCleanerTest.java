@@ -413,7 +413,7 @@ class LogCleanerTest {
     /** The names that appear in the log directory, each as often as a file is created or renamed to it. */
     private List<String> filesCreatedBy(Runnable action) throws Exception {
         // Elsewhere the JDK may poll, and then misses a file that replaces another.
-        assumeTrue(OS.LINUX.isCurrentOs());
+        assumeTrue(OS.LINUX.isCurrentOs(), "this test needs Linux");
         List<String> names = new ArrayList<>();
         try (WatchService watch = temp.getFileSystem().newWatchService()) {
             WatchKey key = temp.register(watch, StandardWatchEventKinds.ENTRY_CREATE);

@@ -150,7 +150,8 @@ final class DetectionChecks {
                         && !says(node, RegentConfigs.FAILURE_DETECTION_CONFIG, RegentConfigs.FAILURE_DETECTION_OBSERVE))
                 .toList();
         if (death == Death.KILLED) {
-            return watchers.isEmpty()
+            boolean lacksThirdNode = regentNodes.size() + kafkaBrokers.size() < 3 && timeouts.hangMs() == 0;
+            return watchers.isEmpty() || lacksThirdNode
                     ? bySession(id, moreNodes(1) + ".")
                     : new Notice(
                             Optional.of(DetectionDelays.killedMs()), "its closed connections", Optional.empty(), "");

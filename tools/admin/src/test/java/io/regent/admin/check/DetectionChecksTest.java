@@ -32,7 +32,17 @@ class DetectionChecksTest {
     }
 
     @Test
+    void oneOfTwoNodesWaitsForTheSessionOfTheOtherUnlessItMayDecideAlone() {
+        assertThat(finding("broker-killed", 1).message()).contains(SESSION);
+
+        given.with("regent.failure.heartbeat.timeout.ms", "1000");
+        assertThat(finding("broker-killed", 1).message()).contains("closed connections");
+    }
+
+    @Test
     void aSingleNodeNoticesOnlyKilledBrokers() {
+        given.kafka(2, Map.of());
+
         assertThat(finding("broker-killed", 1).message()).contains("closed connections", " 10 ms");
         assertThat(finding("broker-hang", 1).message()).contains(SESSION, "6000 ms");
         assertThat(finding("broker-hang", 1).remedy()).contains("Add a Regent node", "heartbeat.timeout.ms");

@@ -73,8 +73,9 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
         return config.containsKey(DETECTION);
     }
 
+    /** One of two brokers has nobody to confirm a death, so it acts only if it may decide alone. */
     private boolean watchesConnections() {
-        return "connection".equals(config.get(DETECTION));
+        return "connection".equals(config.get(DETECTION)) && (brokers != 2 || number(HEARTBEAT) > 0);
     }
 
     private long number(String key) {

@@ -38,6 +38,14 @@ class FailureRulesTest {
     }
 
     @Test
+    void oneOfTwoBrokersWaitsForTheSessionOfTheOtherUnlessItMayDecideAlone() {
+        Map<String, String> alone = regent("regent.failure.heartbeat.timeout.ms", "1500");
+
+        assertThat(new FailureRules(regent(), 2).afterDeath(true).waitMs()).isEqualTo(25_000);
+        assertThat(new FailureRules(alone, 2).afterDeath(true).waitMs()).isEqualTo(5_000);
+    }
+
+    @Test
     void silenceCountsWhereEnoughOthersListen() {
         Map<String, String> config = regent("regent.failure.silence.timeout.ms", "2000");
 

@@ -116,9 +116,8 @@ public final class ModelZooKeeper {
     void rewrite(Event.ObservedTopic topic) {
         String path = TopicZnode.path(topic.name());
         boolean isAnother = topic.found()
-                .filter(found -> found.id().isPresent()
-                        ? found.id().equals(topic.idBefore())
-                        : found.version() > 0 || topic.newId().equals(topic.idBefore()))
+                .filter(found -> found.version() > 0
+                        || topic.idBefore().equals(found.id().isPresent() ? found.id() : topic.newId()))
                 .isEmpty();
         if (isAnother) {
             nodes.keySet().removeIf(each -> each.equals(path) || each.startsWith(path + "/"));

@@ -16,6 +16,7 @@ import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Handles topics' znodes that were not written by this controller: older tools create and expand topics in this way,
@@ -84,7 +85,18 @@ public record TopicChanges(ControllerSettings settings, Term term, MisplacedRepl
         if (found.id().equals(id) || (id.isPresent() && seen.newId().equals(id)) || hasLostId) {
             return isNewer ? Kind.REWRITTEN : Kind.NONE;
         }
+        if (wasKnownOne && isNewer && known.get().id().isPresent() && isServed(now, known.get())) {
+            // If the topic was created anew after all, it has no partitions' znodes, and ZooKeeper refuses the rewrite.
+            return Kind.REWRITTEN;
+        }
         return wasKnownOne ? Kind.REPLACED : Kind.NONE;
+    }
+
+    /** Leaders show that the logs have the topic's id. Without them, another id may be an operator's repair. */
+    private static boolean isServed(ClusterImage now, TopicImage topic) {
+        return !now.isBeingDeleted(topic.name())
+                && IntStream.range(0, topic.partitionCount())
+                        .allMatch(number -> topic.state(number).hasLeader());
     }
 
     /**
@@ -121,7 +133,12 @@ public record TopicChanges(ControllerSettings settings, Term term, MisplacedRepl
             }
             case REWRITTEN -> {
                 TopicImage merged = builder.edit().base().topic(seen.name()).orElseThrow();
-                if (!isSame(merged, seen.found().orElseThrow())) {
+                TopicImage found = seen.found().orElseThrow();
+                if (found.id().isPresent() && !found.id().equals(merged.id())) {
+                    builder.warn("topic " + seen.name() + ": another ZooKeeper client changed its id to " + found.id()
+                            + "; the controller restores " + merged.id() + ", which its logs have");
+                }
+                if (!isSame(merged, found)) {
                     builder.edit().rewriteTopic(merged.name());
                 }
                 decideAll(builder, decider, now, merged);

@@ -255,4 +255,28 @@ class CorruptZnodesTest {
         return (ControllerResponse.ProducerIdsAllocated) node.ask(
                 new ControllerRequests.AllocateProducerIds(1, node.registrar().epoch()));
     }
+
+    @Test
+    void anotherIdInTheZnodeOfAServedTopicIsReplacedWithinTheTerm() throws Exception {
+        startController();
+        until(() -> zk.exists("/brokers/topics/orders/partitions/0/state"));
+        // Topics are read in order, so the id that the term has written is cached when this topic is served.
+        zk.create("/brokers/topics/later", "{\"version\":1,\"partitions\":{\"0\":[1]}}");
+        until(() -> isServed("later"));
+        String id = node.controller()
+                .status()
+                .image()
+                .topic("orders")
+                .orElseThrow()
+                .id()
+                .toString();
+
+        zk.set(
+                "/brokers/topics/orders",
+                "{\"version\":3,\"topic_id\":\"WdYo0njZQ7q8V4Qbzl5IYA\",\"partitions\":{\"0\":[1],\"1\":[1]}}");
+
+        until(() -> zk.exists("/brokers/topics/orders/partitions/1/state"));
+        assertThat(zk.read("/brokers/topics/orders")).contains(id);
+        assertThat(node.controller().knownControllerEpoch()).isOne();
+    }
 }

@@ -73,8 +73,8 @@ final class ActiveTerm {
     /** The topics whose creation is not durable yet. */
     private final Set<String> topicsBeingCreated = new HashSet<>();
 
-    /** The partitions touched by each decision that is not durable yet, oldest first. */
-    private final Deque<PartitionSet> uncommitted = new ArrayDeque<>();
+    /** The decisions that are not durable yet, oldest first. */
+    private final Deque<Decision> uncommitted = new ArrayDeque<>();
 
     /** The brokers that refuse this term's epoch because they have seen a higher one. */
     private final Set<Integer> refusingEpoch = new HashSet<>();
@@ -282,7 +282,6 @@ final class ActiveTerm {
         observer.deciding(next.event(), ports.timers().nowMs() - next.sinceMs());
         Decision decision = decide(next);
         image = decision.image();
-        stateChangeLog.add(decision);
         warnings.due(decision.followUps().warnings(), ports.timers().nowMs())
                 .forEach(warning -> LOG.warn("[{}] {}", term, warning));
         observer.decided(decision);
@@ -305,13 +304,13 @@ final class ActiveTerm {
         PartitionSet touched = decision.delta().partitions();
         boolean afterAllBefore = mustFollowEarlierWrites(event.event(), decision.delta(), touched);
         topicsBeingCreated.addAll(created);
-        uncommitted.add(touched);
+        uncommitted.add(decision);
         if (touched.size() >= MANY_PARTITIONS) {
             ports.store().expectWrites(term, touched.size());
         }
         commits.add(core.commits(decision), afterAllBefore, commitCount -> {
             created.forEach(topicsBeingCreated::remove);
-            uncommitted.remove();
+            stateChangeLog.add(uncommitted.remove());
             durable(event, decision, commitCount);
         });
     }
@@ -367,7 +366,8 @@ final class ActiveTerm {
     private boolean mustFollowEarlierWrites(Event event, ClusterDelta delta, PartitionSet touched) {
         return event instanceof Event.TopicsObserved
                 || delta.topics().stream().anyMatch(topicsBeingCreated::contains)
-                || uncommitted.stream().anyMatch(touched::intersects);
+                || uncommitted.stream()
+                        .anyMatch(earlier -> touched.intersects(earlier.delta().partitions()));
     }
 
     /**
@@ -461,8 +461,6 @@ final class ActiveTerm {
         NotControllerException ended =
                 new NotControllerException("broker " + term.controllerId() + " is no longer the controller: " + reason);
         left.forEach(response -> response.completeExceptionally(ended));
-        while (stateChangeLog.hasMore()) {
-            stateChangeLog.writeSome();
-        }
+        stateChangeLog.end(uncommitted);
     }
 }

@@ -7,6 +7,7 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.SortedMap;
@@ -14,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes Kafka's state-change log: each change of a partition's state with its reason. It is written in small batches
- * while the loop is otherwise idle, so that it delays no decision. Used by the loop only.
+ * Writes Kafka's state-change log: each stored change of a partition's state with its reason. It is written in small
+ * batches while the loop is otherwise idle, so that it delays no decision. Used by the loop only.
  */
 final class StateChangeLog {
 
@@ -27,22 +28,20 @@ final class StateChangeLog {
 
     private static final Logger LOG = LoggerFactory.getLogger("state.change.logger");
 
-    private final Term term;
     private final Deque<Decision> waiting = new ArrayDeque<>();
     /** How many changes of the oldest decision are written. */
     private int written;
 
+    private String prefix;
+
     StateChangeLog(Term term) {
-        this.term = term;
+        this.prefix = "[" + term + "]";
     }
 
-    /** Queues the changes of a decision. */
+    /** Queues the changes of a durable decision. */
     void add(Decision decision) {
         if (LOG.isInfoEnabled()) {
-            decision.delta()
-                    .before()
-                    .requestedReassignments()
-                    .ifPresent(orders -> writeSettled(term, decision, orders));
+            decision.delta().before().requestedReassignments().ifPresent(orders -> writeSettled(decision, orders));
             if (!decision.changes().isEmpty()) {
                 waiting.add(decision);
             }
@@ -67,8 +66,8 @@ final class StateChangeLog {
             PartitionState before = decision.delta().before().state(change.partition());
             PartitionState after = decision.delta().after().state(change.partition());
             LOG.info(
-                    "[{}] partition {}: leader {} -> {}, leader epoch {} -> {}, ISR {} -> {}: {}",
-                    term,
+                    "{} partition {}: leader {} -> {}, leader epoch {} -> {}, ISR {} -> {}: {}",
+                    prefix,
                     change.partition(),
                     before.leader(),
                     after.leader(),
@@ -85,14 +84,30 @@ final class StateChangeLog {
         }
     }
 
-    private static void writeSettled(Term term, Decision decision, SortedMap<PartitionId, Replicas> before) {
+    /**
+     * Writes all that is left. ZooKeeper may have stored a part of the unconfirmed decisions, so they are not dropped.
+     */
+    void end(Collection<Decision> unconfirmed) {
+        writeAll();
+        prefix += " unconfirmed, and possibly never stored:";
+        unconfirmed.forEach(this::add);
+        writeAll();
+    }
+
+    private void writeAll() {
+        while (hasMore()) {
+            writeSome();
+        }
+    }
+
+    private void writeSettled(Decision decision, SortedMap<PartitionId, Replicas> before) {
         ClusterImage after = decision.image();
         SortedMap<PartitionId, Replicas> left = after.requestedReassignments().orElse(Collections.emptySortedMap());
         before.forEach((partition, target) -> {
             if (!target.equals(left.get(partition))) {
                 LOG.info(
-                        "[{}] partition {}: dropped the requested reassignment to {}; its replicas are {}",
-                        term,
+                        "{} partition {}: dropped the requested reassignment to {}; its replicas are {}",
+                        prefix,
                         partition,
                         target,
                         after.assignment(partition).replicas());

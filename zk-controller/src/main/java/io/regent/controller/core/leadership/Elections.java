@@ -189,7 +189,7 @@ public record Elections(ControllerSettings settings, Term term) {
 
     /**
      * Moves leaders back to the preferred replicas of each broker that leads too few of the partitions it is preferred
-     * for. Partitions that are being reassigned are left alone.
+     * for.
      */
     public Decision rebalance(ClusterImage now) {
         Map<Integer, Preference> byBroker = new TreeMap<>();
@@ -223,9 +223,6 @@ public record Elections(ControllerSettings settings, Term term) {
     }
 
     private static void bringBack(DecisionBuilder builder, ClusterImage now, PartitionId partition) {
-        Assignment assignment = now.assignment(partition);
-        if (!assignment.isReassigning()) {
-            preferred(now, partition, assignment).ifPresent(result -> builder.elect(partition, result));
-        }
+        preferred(now, partition, now.assignment(partition)).ifPresent(result -> builder.elect(partition, result));
     }
 }

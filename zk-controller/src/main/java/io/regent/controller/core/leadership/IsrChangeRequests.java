@@ -59,7 +59,7 @@ public record IsrChangeRequests(ControllerSettings settings, Term term) {
             ControllerResponse.AlteredPartition result = results.get(i);
             if (!result.outcome().isOk()) {
                 warnings.add("rejected the request of broker " + request.brokerId() + " to change the ISR of "
-                        + result.topic() + "-"
+                        + now.topic(result.topic().id()).map(TopicImage::name).orElseGet(result.topic()::toString) + "-"
                         + result.partition() + " to "
                         + request.partitions().get(i).isr() + ": "
                         + result.outcome().message());

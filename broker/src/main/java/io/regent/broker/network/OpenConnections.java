@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class OpenConnections {
     private static final Logger LOG = LoggerFactory.getLogger(OpenConnections.class);
 
-    private record Open(ListenerSettings listener, Connection connection) {}
+    private record Open(ListenerName listener, Connection connection) {}
 
     private record Candidate(Channel channel, long lastReadNs) {}
 
@@ -33,8 +33,8 @@ final class OpenConnections {
     }
 
     /** Keeps a connection until it is closed. */
-    void add(Channel channel, ListenerSettings listener, Connection connection) {
-        Optional<ConnectionMetrics> measured = Optional.ofNullable(metrics.get(listener.name()));
+    void add(Channel channel, ListenerName listener, Connection connection) {
+        Optional<ConnectionMetrics> measured = Optional.ofNullable(metrics.get(listener));
         measured.ifPresent(sensors -> sensors.created().record());
         open.put(channel, new Open(listener, connection));
         var unused = channel.closeFuture().addListener(closed -> {
@@ -55,7 +55,7 @@ final class OpenConnections {
 
     int count(ListenerName listener) {
         return (int) open.values().stream()
-                .filter(one -> one.listener().name().equals(listener))
+                .filter(one -> one.listener().equals(listener))
                 .count();
     }
 
@@ -63,14 +63,18 @@ final class OpenConnections {
      * Closes the clients' connections that have been idle longest, when brokers need their slots or the limit was
      * lowered.
      */
-    synchronized void closeBeyond(int maxConnections) {
-        int excess = open.size() - maxConnections;
+    synchronized void closeBeyond(NetworkSettings settings) {
+        int excess = open.size() - settings.connectionLimits().maxConnections();
         if (excess <= 0) {
             return;
         }
+        List<ListenerName> exempt = settings.listeners().stream()
+                .filter(ListenerSettings::reserved)
+                .map(ListenerSettings::name)
+                .toList();
         List<Candidate> candidates = new ArrayList<>();
         open.forEach((channel, one) -> {
-            if (!one.listener().reserved() && !one.connection().isOfBroker()) {
+            if (!exempt.contains(one.listener()) && !one.connection().isOfBroker()) {
                 candidates.add(new Candidate(channel, one.connection().lastReadNs()));
             }
         });

@@ -272,7 +272,7 @@ public final class RequestServer implements AutoCloseable {
                 .forEach(this::remove);
         settings = altered;
         quotas.configure(altered);
-        connections.closeBeyond(altered.connectionLimits().maxConnections());
+        connections.closeBeyond(altered);
         bound.forEach((name, listener) ->
                 listener.threads().resize(altered.listener(name).networkThreads()));
         altered.listeners().stream()
@@ -351,9 +351,9 @@ public final class RequestServer implements AutoCloseable {
             return;
         }
         parts.threads().register(channel);
-        connections.add(channel, listener, connection);
+        connections.add(channel, listener.name(), connection);
         var unused = channel.closeFuture().addListener(closed -> quotas.release(listener.name(), peer));
-        connections.closeBeyond(settings.connectionLimits().maxConnections());
+        connections.closeBeyond(settings);
     }
 
     private void configure(SocketChannelConfig config, Connection connection) {

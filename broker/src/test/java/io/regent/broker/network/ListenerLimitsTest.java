@@ -56,7 +56,11 @@ class ListenerLimitsTest {
     }
 
     private void start(String key, int value) {
-        server = new RequestServer(settings(key, value));
+        start(settings(key, value));
+    }
+
+    private void start(NetworkSettings settings) {
+        server = new RequestServer(settings);
         server.measureIn(metrics);
         // Its time stands still, so that rates do not depend on the machine.
         server.limitTraffic(new ClientQuotas(
@@ -119,6 +123,22 @@ class ListenerLimitsTest {
 
         assertThat(client.isClosedByServer()).isTrue();
         served(broker);
+    }
+
+    @Test
+    void oldConnectionsOfTheBrokersListenerAreExemptOnceClientsHaveTheirOwn() throws IOException {
+        start(TestServer.config(Map.of(
+                "listeners", "INNER://127.0.0.1:0",
+                "listener.security.protocol.map", "INNER:PLAINTEXT",
+                "inter.broker.listener.name", "INNER")));
+        TestClient old = served(connect(INNER));
+        server.reconfigure(settings("max.connections", 2));
+        TestClient client = served(connect(OUTER));
+
+        served(connect(INNER));
+
+        served(old);
+        assertThat(client.isClosedByServer()).isTrue();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.regent.broker.metadata;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +36,7 @@ public final class MetadataCache {
     private final boolean forgetsEarlierTerms;
     private volatile int controllerEpoch = -1;
     private volatile MetadataSnapshot current = MetadataSnapshot.EMPTY;
+    private volatile Optional<UnannouncedTopics> unannounced = Optional.empty();
 
     private MetadataCache(boolean forgetsEarlierTerms) {
         this.forgetsEarlierTerms = forgetsEarlierTerms;
@@ -54,6 +58,36 @@ public final class MetadataCache {
     /** The newest snapshot. Take it once for one piece of work: two calls may differ. */
     public MetadataSnapshot current() {
         return current;
+    }
+
+    void expect(UnannouncedTopics topics) {
+        unannounced = Optional.of(topics);
+    }
+
+    /**
+     * The error for a partition that a snapshot lacks. Clients take "unknown" as final, so a starting broker returns
+     * the given error instead, which they must retry.
+     */
+    public Errors missingError(String topic, Errors whileStarting) {
+        return unannounced.filter(topics -> topics.mayExist(topic)).isPresent()
+                ? whileStarting
+                : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+
+    /** The same for a topic id, which may have been announced since the snapshot was taken. */
+    public Errors missingError(Uuid id, Errors whileStarting) {
+        boolean mayExist = unannounced.filter(topics -> !topics.isEmpty()).isPresent()
+                || current.topicName(id).isPresent();
+        return mayExist ? whileStarting : Errors.UNKNOWN_TOPIC_ID;
+    }
+
+    /** Throws the error for a client unless the topic is announced, or was in ZooKeeper at the start. */
+    public void requireTopic(String name) {
+        if (unannounced.filter(topics -> topics.contains(name)).isEmpty() && !current.contains(name)) {
+            Errors error = missingError(name, Errors.LEADER_NOT_AVAILABLE);
+            throw error.exception("The topic '" + name
+                    + (error == Errors.LEADER_NOT_AVAILABLE ? "' is not known yet." : "' does not exist."));
+        }
     }
 
     /** The controller that sent the last update, if its controller epoch is above {@code epoch}. */

@@ -1,22 +1,21 @@
 package io.regent.broker.metadata;
 
 import java.util.Collection;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Topics that exist, but that no controller has announced to this broker since its start. If it responded that they do
  * not exist, a client could mistake a topic with records for an empty one.
  *
  * <p>The topics that ZooKeeper had at the start are expected until a controller has announced them, for
- * {@link #EXPECTED_MS} at most: one whose znode cannot be read is never announced. Any thread may call it; none is
- * blocked.
+ * {@link #EXPECTED_MS} after its first request at most: one whose znode cannot be read is never announced. Any thread
+ * may call it; none is blocked.
  */
 public final class UnannouncedTopics {
     /** How long a response is delayed. Later ones on its connection, which are sent in order, are delayed as well. */
@@ -27,9 +26,13 @@ public final class UnannouncedTopics {
     private final MetadataCache metadata;
     private final LongSupplier nowNanos;
     private final long patienceMs;
-    private final long endNanos;
+    /** The topics of the start that have not been deleted since. */
+    private final Set<String> initial = ConcurrentHashMap.newKeySet();
+
     private final Set<String> unannounced = ConcurrentHashMap.newKeySet();
-    private volatile OptionalLong firstUpdateNanos = OptionalLong.empty();
+    private volatile boolean hasUpdate;
+    /** The time of the first update, and until then that of the start. */
+    private volatile long sinceNanos;
 
     /** @param topics the names of all topics at the start */
     public UnannouncedTopics(MetadataCache metadata, Collection<String> topics) {
@@ -40,20 +43,30 @@ public final class UnannouncedTopics {
         this.metadata = metadata;
         this.nowNanos = nowNanos;
         this.patienceMs = patienceMs;
-        this.endNanos = nowNanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(EXPECTED_MS);
+        this.sinceNanos = nowNanos.getAsLong();
+        initial.addAll(topics);
         unannounced.addAll(topics);
         metadata.addListener(this::onUpdate);
+        metadata.expect(this);
     }
 
     private void onUpdate(MetadataSnapshot now, Set<TopicPartition> deleted) {
-        if (firstUpdateNanos.isEmpty()) {
-            firstUpdateNanos = OptionalLong.of(nowNanos.getAsLong());
+        if (!hasUpdate) {
+            sinceNanos = nowNanos.getAsLong();
+            hasUpdate = true;
         }
-        if (unannounced.isEmpty()) {
-            return;
+        deleted.forEach(partition -> initial.remove(partition.topic()));
+        if (!unannounced.isEmpty()) {
+            unannounced.removeIf(topic -> now.contains(topic) || !initial.contains(topic));
         }
-        unannounced.removeAll(deleted.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
-        unannounced.removeIf(now::contains);
+    }
+
+    /**
+     * Whether a partition of this topic may exist although a snapshot lacks it. A topic may have been created during
+     * the start, and an announced one may arrive in several parts.
+     */
+    boolean mayExist(String topic) {
+        return isArriving() && (initial.contains(topic) || (!unannounced.isEmpty() && Topic.isValid(topic)));
     }
 
     /** Whether this topic existed when the broker started, and was not announced yet. */
@@ -62,7 +75,7 @@ public final class UnannouncedTopics {
     }
 
     private boolean isUnannounced(String topic, MetadataSnapshot now) {
-        return unannounced.contains(topic) && !now.contains(topic) && isExpected();
+        return unannounced.contains(topic) && !now.contains(topic) && isArriving();
     }
 
     /** Whether no topic is expected any more. */
@@ -75,12 +88,11 @@ public final class UnannouncedTopics {
      * controller for any time.
      */
     public boolean isArriving() {
-        return firstUpdateNanos.stream()
-                .allMatch(first -> nowNanos.getAsLong() - first < TimeUnit.MILLISECONDS.toNanos(EXPECTED_MS));
+        return !hasUpdate || isExpected();
     }
 
     private boolean isExpected() {
-        return endNanos - nowNanos.getAsLong() > 0;
+        return nowNanos.getAsLong() - sinceNanos < TimeUnit.MILLISECONDS.toNanos(EXPECTED_MS);
     }
 
     /**

@@ -128,10 +128,16 @@ public final class PartitionRegistry {
                     "The log of " + topicPartition + " on broker " + context.brokerId() + " is offline");
         }
         // The controller's requests may not have reached this broker yet, so the client should retry.
-        return context.metadata().current().contains(topicPartition)
+        Errors ifUnknown = context.metadata().missingError(topicPartition.topic(), Errors.NOT_LEADER_OR_FOLLOWER);
+        return ifUnknown == Errors.NOT_LEADER_OR_FOLLOWER || isKnown(topicPartition)
                 ? () -> new NotLeaderOrFollowerException(
                         "Broker " + context.brokerId() + " does not host a replica of " + topicPartition)
                 : () -> new UnknownTopicOrPartitionException("Partition " + topicPartition + " does not exist");
+    }
+
+    /** Whether a partition without an online replica here is known to exist. */
+    public boolean isKnown(TopicPartition partition) {
+        return isOffline(partition) || context.metadata().current().contains(partition);
     }
 
     /** As {@link #require}, as an error code. */

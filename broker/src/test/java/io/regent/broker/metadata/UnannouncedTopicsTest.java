@@ -87,6 +87,27 @@ class UnannouncedTopicsTest {
     }
 
     @Test
+    void noValidNameIsCalledUnknownHoweverLongTheFirstMetadataTakes() {
+        nowNanos.addAndGet(TimeUnit.HOURS.toNanos(1));
+
+        assertThat(first.contains("orders")).isTrue();
+        assertThat(first.mayExist("created-meanwhile")).isTrue();
+        assertThat(first.mayExist("regent:rights-check")).isFalse();
+    }
+
+    @Test
+    void furtherPartitionsOfAnAnnouncedTopicAreExpectedForALimitedTime() {
+        announce(List.of(leads("orders", 1), leads("bills", SnapshotUpdate.LEADER_DURING_DELETE)));
+        assertThat(List.of("orders", "bills", "nowhere"))
+                .filteredOn(first::mayExist)
+                .containsExactly("orders");
+
+        nowNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(UnannouncedTopics.EXPECTED_MS));
+
+        assertThat(first.mayExist("orders")).isFalse();
+    }
+
+    @Test
     void aTopicThatWasNotThereAtTheStartIsNotWaitedFor() {
         announce(List.of());
 

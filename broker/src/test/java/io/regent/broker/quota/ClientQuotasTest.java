@@ -148,6 +148,19 @@ class ClientQuotasTest {
     }
 
     @Test
+    void anAddressThatConnectsInALoopGetsItsRateAndOneBurst() {
+        quotas.setAddress(Optional.empty(), OptionalDouble.of(10));
+        int served = 0;
+        for (long endMs = time.milliseconds() + 600_000; time.milliseconds() < endMs; ) {
+            int heldMs = quotas.connectionThrottleMs(InetAddress.getLoopbackAddress());
+            served += heldMs == 0 ? 1 : 0;
+            time.sleep(heldMs + 1L);
+        }
+
+        assertThat(served).isBetween(10 * (600 - SAMPLES), 10 * (600 + SAMPLES));
+    }
+
+    @Test
     void connectionsOfAnAddressMayComeNoFasterThanItsLimit() throws Exception {
         InetAddress address = InetAddress.getByName("127.0.0.9");
         quotas.setAddress(Optional.empty(), OptionalDouble.of(1));

@@ -20,7 +20,6 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
@@ -72,9 +71,7 @@ public record ConfigAlterations(
         if (name.isEmpty()) {
             throw new InvalidRequestException("Default topic resources are not allowed.");
         }
-        if (!metadata.current().contains(name)) {
-            throw new UnknownTopicOrPartitionException("The topic '" + name + "' does not exist.");
-        }
+        metadata.requireTopic(name);
         UnaryOperator<Map<String, String>> change = before -> {
             Map<String, String> after = alteration.apply(
                     before, key -> Optional.ofNullable(LogConfig.configKeys().get(key)));

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
@@ -102,9 +101,7 @@ public record DescribeConfigsHandler(
 
     private CompletableFuture<Map<String, String>> overridesOf(String name) {
         Topic.validate(name);
-        if (!metadata.current().contains(name)) {
-            throw new UnknownTopicOrPartitionException("The topic '" + name + "' does not exist.");
-        }
+        metadata.requireTopic(name);
         return store.read(EntityType.TOPICS, name);
     }
 

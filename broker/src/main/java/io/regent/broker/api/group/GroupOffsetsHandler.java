@@ -97,7 +97,10 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
                 } else if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
                     partitions.add(partition);
                 } else {
-                    response.addPartition(topic.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                    response.addPartition(
+                            topic.name(),
+                            partition.partitionIndex(),
+                            metadata.missingError(topic.name(), Errors.COORDINATOR_LOAD_IN_PROGRESS));
                 }
             }
             if (!partitions.isEmpty()) {
@@ -205,7 +208,10 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
                 } else if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
                     partitions.add(partition);
                 } else {
-                    response.addPartition(topic.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                    response.addPartition(
+                            topic.name(),
+                            partition.partitionIndex(),
+                            metadata.missingError(topic.name(), Errors.COORDINATOR_LOAD_IN_PROGRESS));
                 }
             }
             if (!partitions.isEmpty()) {

@@ -52,7 +52,8 @@ public record ZooKeeperOffsetsHandler(
                     if (!readable.test(topic.name())) {
                         commit = CompletableFuture.completedFuture(Errors.TOPIC_AUTHORIZATION_FAILED);
                     } else if (!metadata.current().contains(id)) {
-                        commit = CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                        commit = CompletableFuture.completedFuture(
+                                metadata.missingError(topic.name(), Errors.COORDINATOR_LOAD_IN_PROGRESS));
                     } else if (note != null && note.length() > maxMetadataLength) {
                         commit = CompletableFuture.completedFuture(Errors.OFFSET_METADATA_TOO_LARGE);
                     } else {
@@ -93,7 +94,8 @@ public record ZooKeeperOffsetsHandler(
             return CompletableFuture.completedFuture(OffsetFetchResponse.UNAUTHORIZED_PARTITION);
         }
         if (!metadata.current().contains(id)) {
-            return CompletableFuture.completedFuture(OffsetFetchResponse.UNKNOWN_PARTITION);
+            Errors error = metadata.missingError(id.topic(), Errors.COORDINATOR_LOAD_IN_PROGRESS);
+            return CompletableFuture.completedFuture(data(OffsetFetchResponse.INVALID_OFFSET, error));
         }
         return offsets.read(group, id)
                 .thenCompose(offset -> offset.isPresent()

@@ -45,7 +45,7 @@ public record DeleteRecordsHandler(RecordDeletion deletion, MetadataCache metada
                     } else if (now.contains(id)) {
                         offsets.put(id, requested.offset());
                     } else {
-                        results.put(id, refused(id, Errors.UNKNOWN_TOPIC_OR_PARTITION));
+                        results.put(id, refused(id, metadata.missingError(id.topic(), Errors.NOT_LEADER_OR_FOLLOWER)));
                     }
                 }));
         Responses.sendWhenDone(deletion.delete(offsets, body.data().timeoutMs()), request, deleted -> {

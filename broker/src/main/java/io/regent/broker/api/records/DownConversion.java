@@ -56,6 +56,7 @@ record DownConversion(
     void adapt(
             FetchResponse response,
             short version,
+            boolean isFollower,
             int maxBytes,
             Map<TopicIdPartition, FetchRequest.PartitionData> requested) {
         if (!appliesTo(version)) {
@@ -70,7 +71,7 @@ record DownConversion(
                     continue;
                 }
                 TopicIdPartition id = new TopicIdPartition(topic.topicId(), partition.partitionIndex(), topic.topic());
-                Errors error = refusal(id, partition, version);
+                Errors error = refusal(id, partition, version, isFollower);
                 if (error == Errors.NONE && version <= LAST_WITH_FORMAT_1) {
                     error = convert(id, partition, version, requested.get(id), new Room(maxBytes, usedBytes));
                 }
@@ -95,7 +96,7 @@ record DownConversion(
         }
     }
 
-    private Errors refusal(TopicIdPartition id, PartitionData partition, short version) {
+    private Errors refusal(TopicIdPartition id, PartitionData partition, short version, boolean isFollower) {
         Optional<LogConfig> config = configOf.apply(id.topicPartition());
         if (config.isEmpty()) {
             // With records, the replica was removed after they were read.
@@ -104,7 +105,7 @@ record DownConversion(
         if (config.get().compressionType == BrokerCompressionType.ZSTD) {
             return Errors.UNSUPPORTED_COMPRESSION_TYPE;
         }
-        boolean refused = version <= LAST_WITH_FORMAT_1 && !config.get().messageDownConversionEnable;
+        boolean refused = !isFollower && version <= LAST_WITH_FORMAT_1 && !config.get().messageDownConversionEnable;
         return refused ? Errors.UNSUPPORTED_VERSION : Errors.NONE;
     }
 

@@ -262,11 +262,26 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         if (version >= FIRST_WITH_CURRENT_LEADER) {
             nameLeaders(request, response);
         }
-        conversion.adapt(response, version, params.maxBytes, wanted);
+        conversion.adapt(response, version, params.isFromFollower(), params.maxBytes, wanted);
         if (!params.isFromFollower()) {
             countForConsumer(response);
         }
+        response.data().responses().forEach(this::replaceUnknownWhileStarting);
         return response;
+    }
+
+    /** This is the last step, because the earlier ones skip a missing topic by its error. */
+    private void replaceUnknownWhileStarting(FetchableTopicResponse topic) {
+        Errors retry = Errors.NOT_LEADER_OR_FOLLOWER;
+        for (FetchResponseData.PartitionData partition : topic.partitions()) {
+            if (partition.errorCode() == Errors.UNKNOWN_TOPIC_ID.code()) {
+                partition.setErrorCode(
+                        metadata.missingError(topic.topicId(), retry).code());
+            } else if (partition.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
+                partition.setErrorCode(
+                        metadata.missingError(topic.topic(), retry).code());
+            }
+        }
     }
 
     private void nameLeaders(Request request, FetchResponse response) {

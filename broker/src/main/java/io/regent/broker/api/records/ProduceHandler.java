@@ -105,7 +105,8 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
 
     private void check(PartitionWrite write, short version) {
         if (!replicas.appends().locate(write)) {
-            write.respond(new PartitionResponse(Errors.UNKNOWN_TOPIC_OR_PARTITION));
+            write.respond(
+                    new PartitionResponse(metadata.missingError(write.id().topic(), Errors.NOT_LEADER_OR_FOLLOWER)));
             return;
         }
         try {

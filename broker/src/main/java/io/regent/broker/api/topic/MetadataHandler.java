@@ -221,7 +221,9 @@ public final class MetadataHandler {
         }
         for (String topic : missing) {
             boolean valid = AutoTopicCreation.isValid(topic);
-            errors.put(topic, valid ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION);
+            errors.put(
+                    topic,
+                    valid ? metadata.missingError(topic, Errors.LEADER_NOT_AVAILABLE) : Errors.INVALID_TOPIC_EXCEPTION);
         }
         return CompletableFuture.completedFuture(errors);
     }

@@ -186,7 +186,7 @@ public record TopicRightsHandler(
      * An id that this broker cannot resolve is not passed on: the controller may know it already, and would delete its
      * topic unchecked.
      */
-    private static Optional<DeletableTopicResult> refusal(DeleteTopicState topic, MetadataSnapshot now, Access access) {
+    private Optional<DeletableTopicResult> refusal(DeleteTopicState topic, MetadataSnapshot now, Access access) {
         DeletableTopicResult result = new DeletableTopicResult()
                 .setName(topic.name())
                 .setTopicId(topic.topicId())
@@ -194,7 +194,8 @@ public record TopicRightsHandler(
         if (!topic.topicId().equals(Uuid.ZERO_UUID)) {
             Optional<String> name = now.topicName(topic.topicId());
             if (name.isEmpty()) {
-                return Optional.of(result.setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
+                Errors error = metadata.missingError(topic.topicId(), Errors.NOT_CONTROLLER);
+                return Optional.of(result.setErrorCode(error.code()));
             }
             if (!access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name.get())) {
                 return Optional.of(result);

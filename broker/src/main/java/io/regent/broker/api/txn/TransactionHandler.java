@@ -146,7 +146,7 @@ public record TransactionHandler(TransactionRequests transactions, GroupRequests
             if (!writable.test(partition.topic())) {
                 refused.put(partition, Errors.TOPIC_AUTHORIZATION_FAILED);
             } else if (!now.contains(partition)) {
-                refused.put(partition, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                refused.put(partition, metadata.missingError(partition.topic(), Errors.COORDINATOR_LOAD_IN_PROGRESS));
             }
         }
         if (!refused.isEmpty()) {

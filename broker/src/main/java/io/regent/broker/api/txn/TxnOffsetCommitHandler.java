@@ -80,7 +80,10 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
                 } else if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
                     partitions.add(partition);
                 } else {
-                    response.addPartition(topic.name(), partition.partitionIndex(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+                    response.addPartition(
+                            topic.name(),
+                            partition.partitionIndex(),
+                            metadata.missingError(topic.name(), Errors.COORDINATOR_LOAD_IN_PROGRESS));
                 }
             }
             if (!partitions.isEmpty()) {

@@ -92,7 +92,7 @@ public final class Appends {
      */
     public boolean locate(PartitionWrite write) {
         write.partition = partitions.find(write.id()).orElse(null);
-        return write.partition != null || partitions.missingError(write.id()) != Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        return write.partition != null || partitions.isKnown(write.id());
     }
 
     /** @return each partition's result, once acks are satisfied or the request's timeout has passed */

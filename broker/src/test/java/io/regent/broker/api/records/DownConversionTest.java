@@ -89,7 +89,7 @@ class DownConversionTest {
                             .setPartitionIndex(id.partition())
                             .setRecords(logs.get(id.partition()).all())));
             FetchResponse response = FetchResponse.of(Errors.NONE, 0, 0, read);
-            conversion.adapt(response, body.version(), body.maxBytes(), requested);
+            conversion.adapt(response, body.version(), body.isFromFollower(), body.maxBytes(), requested);
             request.reply(response);
         });
     }
@@ -241,6 +241,21 @@ class DownConversionTest {
     }
 
     @Test
+    void disabledConversionRefusesConsumersButNotFollowers() throws IOException {
+        log(batch(0, 1, 10, Compression.NONE));
+        config = Optional.of(new LogConfig(Map.of("message.downconversion.enable", "false")));
+        FetchRequest ofFollower = request(1, NO_LIMIT, 0);
+        ofFollower.data().setReplicaId(2);
+
+        assertThat(fetch(1, NO_LIMIT, 0).getFirst().errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
+        try (TestClient client = connect()) {
+            assertThat(offsets(
+                            recordsOf(partitionsOf(client.call(ofFollower, 1)).getFirst())))
+                    .containsExactly(0L);
+        }
+    }
+
+    @Test
     void aForbiddenTopicDoesNotShowItsCompression() {
         config = Optional.of(new LogConfig(Map.of("compression.type", "zstd")));
         TopicIdPartition id = new TopicIdPartition(Uuid.ZERO_UUID, 0, TOPIC);
@@ -250,7 +265,8 @@ class DownConversionTest {
                 0,
                 new LinkedHashMap<>(Map.of(id, FetchHandler.refusal(id, Errors.TOPIC_AUTHORIZATION_FAILED))));
 
-        new DownConversion(any -> config, traffic, converters, cache).adapt(response, (short) 9, NO_LIMIT, Map.of());
+        new DownConversion(any -> config, traffic, converters, cache)
+                .adapt(response, (short) 9, false, NO_LIMIT, Map.of());
 
         assertThat(response.errorCounts()).containsOnlyKeys(Errors.NONE, Errors.TOPIC_AUTHORIZATION_FAILED);
     }

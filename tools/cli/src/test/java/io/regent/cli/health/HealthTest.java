@@ -105,6 +105,25 @@ class HealthTest {
     }
 
     @Test
+    void aDiskThatDidNotSurviveARebootIsAProblemOnEveryBroker() throws Exception {
+        try (CommandCluster cluster = new CommandCluster(directory, 2)) {
+            cluster.createTopic("orders", Map.of("min.insync.replicas", "1"), List.of(List.of(1, 2)));
+            cluster.stop(2);
+
+            cluster.startWithFailedDirectory(2);
+
+            for (String broker : Splitter.on(',').split(Clients.of(cluster).bootstrap())) {
+                await().atMost(CommandCluster.TIMEOUT)
+                        .untilAsserted(() -> assertThat(new Clients(broker)
+                                        .run("health")
+                                        .exitsWith(1)
+                                        .out())
+                                .containsPattern("problem: broker 2 has lost its log directory .*, with 1 replica"));
+            }
+        }
+    }
+
+    @Test
     void anOffsetsTopicThatCannotBeCreatedIsAWarningUntilAGroupNeedsIt() throws Exception {
         try (CommandCluster cluster = new CommandCluster(directory, 1)) {
             Clients regent = Clients.of(cluster);

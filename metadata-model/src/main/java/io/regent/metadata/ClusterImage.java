@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
@@ -204,6 +205,11 @@ public final class ClusterImage {
         return registration(brokerId).filter(BrokerRegistration::hasCrashTag).isPresent();
     }
 
+    /** As {@link KnownBrokers#hasCrashNote}, for a registered broker. */
+    public boolean hasCrashNote(int brokerId) {
+        return registration(brokerId).filter(knownBrokers()::hasCrashNote).isPresent();
+    }
+
     /** Whether this broker is live and its replica of the partition is not in a failed log directory. */
     public boolean isReplicaOnline(int brokerId, PartitionId partition) {
         return isLive(brokerId)
@@ -268,6 +274,13 @@ public final class ClusterImage {
                 .sorted()
                 .map(topics::get)
                 .toList();
+    }
+
+    /** Whether any of {@link #topicsOf} matches. It does not sort them, and stops at the first match. */
+    public boolean hostsAny(int brokerId, Predicate<TopicImage> matches) {
+        return topicsByBroker.getOrDefault(brokerId, HashTreePSet.empty()).stream()
+                .map(topics::get)
+                .anyMatch(matches);
     }
 
     /** Whether this broker has any replica, including a removed replica that it has yet to stop. */

@@ -21,8 +21,15 @@ public record KnownBrokers(int controllerEpoch, int otherTerms, SortedMap<Intege
     /** No term has kept a record. */
     public static final KnownBrokers NONE = new KnownBrokers(-1, new TreeMap<>());
 
-    /** @param minIsr the static {@code min.insync.replicas} of that registration, or {@link #UNKNOWN_MIN_ISR} */
-    public record Entry(long epoch, int minIsr) {}
+    /**
+     * @param minIsr the static {@code min.insync.replicas} of that registration, or {@link #UNKNOWN_MIN_ISR}
+     * @param crashed whether a log may still lack records after a crash. If it is empty, the broker's tag decides
+     */
+    public record Entry(long epoch, int minIsr, Optional<Boolean> crashed) {
+        public Entry(long epoch, int minIsr) {
+            this(epoch, minIsr, Optional.empty());
+        }
+    }
 
     /** The broker has not responded to the query for its settings yet. */
     public static final int UNKNOWN_MIN_ISR = 0;
@@ -74,6 +81,14 @@ public record KnownBrokers(int controllerEpoch, int otherTerms, SortedMap<Intege
     public boolean has(int brokerId, long brokerEpoch) {
         Entry entry = brokers.get(brokerId);
         return entry != null && entry.epoch() == brokerEpoch;
+    }
+
+    /** Whether the broker is Regent's, and not all of its logs were compared or have caught up since it crashed. */
+    public boolean hasCrashNote(BrokerRegistration broker) {
+        return entry(broker.id())
+                .filter(entry -> entry.epoch() == broker.epoch())
+                .flatMap(Entry::crashed)
+                .orElse(broker.hasCrashTag());
     }
 
     /** The broker's static {@code min.insync.replicas}, or {@link #UNKNOWN_MIN_ISR}. */

@@ -3,6 +3,7 @@ package io.regent.metadata.znode;
 import io.regent.metadata.KnownBrokers;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -31,6 +32,10 @@ public final class KnownBrokersZnode {
                 json.writeNumberField("id", broker.getKey());
                 json.writeNumberField("epoch", broker.getValue().epoch());
                 json.writeNumberField("min_isr", broker.getValue().minIsr());
+                if (broker.getValue().crashed().isPresent()) {
+                    json.writeBooleanField(
+                            "crashed", broker.getValue().crashed().get());
+                }
                 json.writeEndObject();
             }
             json.writeEndArray();
@@ -50,7 +55,10 @@ public final class KnownBrokersZnode {
             boolean isGuess = version <= LAST_VERSION_WITH_GUESSES && minIsr == 1;
             brokers.put(
                     broker.integer("id"),
-                    new KnownBrokers.Entry(broker.number("epoch"), isGuess ? KnownBrokers.UNKNOWN_MIN_ISR : minIsr));
+                    new KnownBrokers.Entry(
+                            broker.number("epoch"),
+                            isGuess ? KnownBrokers.UNKNOWN_MIN_ISR : minIsr,
+                            broker.has("crashed") ? Optional.of(broker.flag("crashed")) : Optional.empty()));
         }
         return new KnownBrokers(
                 tree.optionalInteger("controller_epoch", Integer.MIN_VALUE).orElse(KnownBrokers.NONE.controllerEpoch()),

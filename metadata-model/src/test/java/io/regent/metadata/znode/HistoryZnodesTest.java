@@ -41,6 +41,18 @@ class HistoryZnodesTest {
     }
 
     @Test
+    void knownBrokersStoreWhetherACrashIsNoted() throws BadZnodeException {
+        for (boolean crashed : new boolean[] {true, false}) {
+            byte[] data = json("{'version':3,'controller_epoch':7,'brokers':[{'id':5,'epoch':15,'min_isr':0,'crashed':"
+                    + crashed + "}]}");
+            KnownBrokers known = KnownBrokersZnode.decode(data);
+
+            assertThat(known.entry(5).orElseThrow().crashed()).contains(crashed);
+            assertThat(KnownBrokersZnode.encode(known)).isEqualTo(data);
+        }
+    }
+
+    @Test
     void knownBrokersStoreHowManyTermsWereNotRegents() throws BadZnodeException {
         KnownBrokers known = KnownBrokers.NONE.inheritedBy(7, 4).keptBy(7, new TreeMap<>());
         byte[] data = json("{'version':3,'controller_epoch':7,'other_terms':3,'brokers':[]}");

@@ -59,8 +59,8 @@ import java.util.stream.Stream;
  * <p>After a {@code when} line, a partition's line checks the fields that it names, and {@code answer} the whole
  * response to a request. {@code write} lines list all writes to ZooKeeper in order, and {@code send} lines all requests
  * to brokers; without such lines they are not checked. {@code write nothing} and {@code send nothing} expect none.
- * {@code query} lines list the queries in the same way, and {@code known} the known brokers. {@code answer later}
- * expects that the response waits.
+ * {@code query} lines list the queries in the same way, {@code known} the known brokers, and {@code crashed} those
+ * whose crash is noted. {@code answer later} expects that the response waits.
  *
  * <p>{@code when takeover} begins a new term from what ZooKeeper holds. Before it, {@code meanwhile} lines give states
  * that a controller of Apache Kafka wrote. An event with {@code commits=N} ends its term after N commits that write.
@@ -183,6 +183,12 @@ public final class Scenario {
             case "listed" ->
                 assertThat(image.brokersInMetadata().keySet())
                         .map(String::valueOf)
+                        .isEqualTo(words.rest());
+            case "crashed" ->
+                assertThat(image.brokers().keySet().stream()
+                                .filter(image::hasCrashNote)
+                                .map(Object::toString)
+                                .toList())
                         .isEqualTo(words.rest());
             case "known" -> assertThat(Rendering.known(image.knownBrokers())).isEqualTo(words.rest());
             case "delayed" -> expectDelayed(words);

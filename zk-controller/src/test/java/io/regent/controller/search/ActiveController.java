@@ -440,6 +440,9 @@ final class ActiveController {
         for (Node node : cluster.replicaNodes()) {
             print.add(known.entry(node.id).isPresent())
                     .add(known.has(node.id, node.epoch))
+                    .add(known.entry(node.id)
+                            .flatMap(KnownBrokers.Entry::crashed)
+                            .orElse(false))
                     .add(node.isRegent() && node.hasSession() && known.has(node.id, node.previousEpoch))
                     .add(node.isRegent() && known.has(node.id, node.lastCleanEpoch));
         }

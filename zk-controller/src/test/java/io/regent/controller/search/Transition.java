@@ -5,7 +5,6 @@ import static io.regent.controller.search.RegentTerm.PARTITION;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,13 +164,16 @@ final class Transition {
         return hasCrashed(id) || !before.isr().contains(id);
     }
 
-    /** A tag reports a crash as long as the registration lasts. It no longer counts once a leader has the member. */
+    /** A crash is new, or is noted from an earlier decision. A note does not count once a leader has the member. */
     private boolean hasCrashed(int id) {
-        return (!before.hasLeader() || mayHaveLostRecords(id))
-                && image.registration(id)
-                        .flatMap(broker -> broker.tag())
-                        .filter(tag -> tag.previousEpoch() == RegistrationTag.UNCLEAN)
-                        .isPresent();
+        if (image.registration(id).flatMap(broker -> broker.tag()).isEmpty()) {
+            return false;
+        }
+        if (mayHaveLostRecords(id)) {
+            return image.hasCrashTag(id) || known.entry(id).isPresent();
+        }
+        return !before.hasLeader()
+                && known.entry(id).flatMap(KnownBrokers.Entry::crashed).orElse(image.hasCrashTag(id));
     }
 
     private boolean hasRegisteredAgain(int id) {

@@ -233,6 +233,7 @@ public final class DecisionBuilder {
 
     private Decision build(Optional<ControllerResponse> response, boolean beginsTerm) {
         dropSettledRequests();
+        CrashNotes.update(this);
         partitionWarnings.addTo(this);
         OptionalLong timeoutTick = needsTimeout ? OptionalLong.of(tick()) : OptionalLong.empty();
         FollowUps notices = new FollowUps(

@@ -64,9 +64,7 @@ public final class ElectionRules {
 
     /** Applies rules 1 and 2. If they leave the partition without a leader, {@link #electByLogs} has to follow. */
     void apply(Restarts restarts, RuleOutcomes earlier) {
-        // A tag says "crashed" for as long as the registration lasts, so it counts only while there is no leader.
-        Replicas crashed =
-                state.isr().filter(id -> restarts.hasCrashed(id) || (!state.hasLeader() && image.hasCrashTag(id)));
+        Replicas crashed = state.isr().filter(id -> restarts.hasCrashed(id) || hasUncheckedLog(id));
         RuleOutcomes.Input input = new RuleOutcomes.Input(
                 replicas, state.leader(), state.isr(), crashed, MinIsr.ofTopic(partition.topic(), image));
         Outcome next =
@@ -77,6 +75,16 @@ public final class ElectionRules {
         if (!image.isLive(next.leader()) && image.isSuspected(next.leader())) {
             warnOfWait(" waits for its suspected leader, broker " + next.leader());
         }
+    }
+
+    /**
+     * A crash stays noted until all of the broker's logs are in sync, so the note counts only while there is no leader.
+     * A broker that shares the ISR in a later registration has caught up in this partition.
+     */
+    private boolean hasUncheckedLog(int member) {
+        return !state.hasLeader()
+                && image.hasCrashNote(member)
+                && (state.isr().size() == 1 || image.hasCrashTag(member));
     }
 
     /**
@@ -176,7 +184,7 @@ public final class ElectionRules {
         int kafkasChoice = contest.isRequested() ? contest.firstResponsive(candidates) : candidates.get(0);
         boolean isClean = members.contains(kafkasChoice);
         Replicas challengers = live.filter(this::isReachable).without(kafkasChoice);
-        if (isClean && !image.hasCrashTag(kafkasChoice)) {
+        if (isClean && !image.hasCrashNote(kafkasChoice)) {
             elect(kafkasChoice, Replicas.of(kafkasChoice), state.recovery(), Reason.LEADER_BACK);
         } else if (waitsForSecondReplica(kafkasChoice, challengers, contest)) {
             contest.continueLater();
@@ -192,7 +200,7 @@ public final class ElectionRules {
 
     /** Rule 5. After a power cut, the second replica may have the tail that the first one has lost. */
     private boolean waitsForSecondReplica(int kafkasChoice, Replicas challengers, LogContest contest) {
-        return image.hasCrashTag(kafkasChoice)
+        return image.hasCrashNote(kafkasChoice)
                 && challengers.isEmpty()
                 && replicas.size() > 1
                 && !contest.isRequested()

@@ -47,7 +47,12 @@ public record QueryResponses(ControllerSettings settings, Term term) {
         if (now.knownBrokers().has(event.brokerId(), event.brokerEpoch())) {
             SortedMap<Integer, KnownBrokers.Entry> entries =
                     new TreeMap<>(now.knownBrokers().brokers());
-            entries.put(event.brokerId(), new KnownBrokers.Entry(event.brokerEpoch(), event.minIsr()));
+            entries.put(
+                    event.brokerId(),
+                    new KnownBrokers.Entry(
+                            event.brokerEpoch(),
+                            event.minIsr(),
+                            entries.get(event.brokerId()).crashed()));
             builder.setKnownBrokers(entries);
         }
         if (!now.suspected().isEmpty()) {

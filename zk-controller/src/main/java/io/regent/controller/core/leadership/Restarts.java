@@ -6,6 +6,7 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -78,10 +79,20 @@ public final class Restarts {
             if (hasCrashed(broker.id()) && hasRunBefore(broker.id(), image)) {
                 builder.restarted(broker.id());
             }
-            entries.put(broker.id(), new KnownBrokers.Entry(broker.epoch(), KnownBrokers.UNKNOWN_MIN_ISR));
+            entries.put(
+                    broker.id(),
+                    new KnownBrokers.Entry(broker.epoch(), KnownBrokers.UNKNOWN_MIN_ISR, inheritedNote(broker)));
         }
         entries.keySet().removeIf(id -> !image.isRegistered(id) && !image.hostsAny(id));
         builder.setKnownBrokers(entries);
+    }
+
+    /** A Regent broker's crash stays noted in its later registrations, even if no controller has seen the first one. */
+    private Optional<Boolean> inheritedNote(BrokerRegistration broker) {
+        return known.entry(broker.id())
+                .filter(last -> broker.tag().isPresent()
+                        && (hasCrashed(broker.id()) || last.crashed().orElse(false)))
+                .map(last -> true);
     }
 
     private boolean hasRunBefore(int brokerId, ClusterImage image) {

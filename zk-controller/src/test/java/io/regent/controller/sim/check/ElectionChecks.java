@@ -117,7 +117,8 @@ public final class ElectionChecks {
     }
 
     private boolean hasCrashTag(Write write, int id) {
-        return world.nodes().get(id).hadCrashTagSince(write.by().informedUntilMs());
+        return world.nodes().get(id).hadCrashTagSince(write.by().informedUntilMs())
+                || handled.entry(id).flatMap(KnownBrokers.Entry::crashed).orElse(false);
     }
 
     private boolean isKnownToBeGone(Write write, int id) {

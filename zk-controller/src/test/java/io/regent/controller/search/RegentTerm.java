@@ -132,6 +132,7 @@ record RegentTerm(Controller controller, ClusterImage image, List<BrokerQuery> q
             print.add(image.isLive(node.id))
                     .add(knowsRegistration(node))
                     .add(image.isReplicaOnline(node.id, PARTITION))
+                    .add(image.offlineReplicas(node.id).contains(PARTITION))
                     .add(image.unreachable().contains(node.id))
                     .add(image.isSuspected(node.id));
         }

@@ -60,6 +60,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
         final String path;
         final int leaderEpoch;
         volatile boolean open;
+        boolean deleted;
         Optional<PartitionState> stored = Optional.empty();
 
         Leadership(PartitionId partition, int leaderEpoch, boolean open) {
@@ -76,7 +77,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
     private final Watcher watcher = this::changed;
     private final Map<PartitionId, Leadership> doubted = new ConcurrentSkipListMap<>();
 
-    /** The paths of the states that have not changed since their last read began. */
+    /** The paths of the doubted states that have not changed since their last read began. */
     private final Set<String> watched = new HashSet<>();
 
     private volatile boolean suspected;
@@ -122,6 +123,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
                             : "Other nodes report this broker as silent");
             closedMs = session.thread().nowMs();
             doubted.clear();
+            watched.clear();
         }
         check();
     }
@@ -183,12 +185,15 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
     /** A role that arrives just after a suspicion may have been sent before it, so its state is watched too. */
     private void followRoles(long waitedMs) {
         Map<PartitionId, Integer> epochs = leaderEpochs.get();
-        doubted.values().removeIf(led -> epochs.getOrDefault(led.partition, -1) != led.leaderEpoch);
+        for (Leadership led : doubted.values()) {
+            if (epochs.getOrDefault(led.partition, -1) != led.leaderEpoch) {
+                doubted.remove(led.partition);
+                watched.remove(led.path);
+            }
+        }
         epochs.forEach((partition, epoch) -> {
             if ((suspected || waitedMs < COMMIT_WAIT_MS) && !doubted.containsKey(partition)) {
-                Leadership led = new Leadership(partition, epoch, !suspected);
-                doubted.put(partition, led);
-                watched.remove(led.path);
+                doubted.put(partition, new Leadership(partition, epoch, !suspected));
             }
         });
     }
@@ -196,7 +201,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
     private boolean isOpen(Leadership led, long waitedMs) {
         boolean isReplaced =
                 led.stored.filter(state -> state.leader() != brokerId).isPresent();
-        if (isReplaced || (suspected && (unregistered || !session.isConnected()))) {
+        if (isReplaced || (suspected && (unregistered || led.deleted || !session.isConnected()))) {
             return false;
         }
         boolean awaitsSuccessor = suspected
@@ -230,6 +235,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
                 .thenAccept(found -> {
                     for (int i = 0; i < batch.size(); i++) {
                         Leadership led = batch.get(i);
+                        led.deleted = found.get(i).isEmpty();
                         led.stored = found.get(i).flatMap(znode -> decode(led, znode));
                     }
                 });

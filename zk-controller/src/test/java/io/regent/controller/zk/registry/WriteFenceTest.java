@@ -18,6 +18,7 @@ import io.regent.zk.client.Calls;
 import io.regent.zk.client.SimulatedZkEnvironment;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,7 +39,13 @@ class WriteFenceTest {
     private final ZkHandle controller = zk.handle(zk.session("controller"));
     private final ZkSession session = zk.session("broker");
     private int leaderEpoch;
-    private final WriteFence fence = new WriteFence(session, 1, () -> Map.of(PARTITION, leaderEpoch));
+    private final Map<PartitionId, Integer> roles = new HashMap<>();
+    private int scans;
+    private final WriteFence fence = new WriteFence(session, 1, () -> {
+        scans++;
+        roles.put(PARTITION, leaderEpoch);
+        return roles;
+    });
 
     @BeforeEach
     void lead() {
@@ -54,9 +61,14 @@ class WriteFenceTest {
     }
 
     private void store(int leader) {
-        zk.get(Calls.createMissing(controller, List.of(PATH)));
+        store(PARTITION, leader);
+    }
+
+    private void store(PartitionId partition, int leader) {
+        String path = PartitionStateZnode.path(partition);
+        zk.get(Calls.createMissing(controller, List.of(path)));
         zk.get(controller.set(
-                PATH, PartitionStateZnode.encode(PartitionState.first(leader, Replicas.of(1, 2), 1)), -1));
+                path, PartitionStateZnode.encode(PartitionState.first(leader, Replicas.of(1, 2), 1)), -1));
     }
 
     private void report(ControllerKind kind, Integer... live) {
@@ -200,6 +212,36 @@ class WriteFenceTest {
     void aPartitionWithoutAnotherIsrMemberIsNeverFenced() {
         fence.lost();
         assertThat(fence.allowsWrites(PARTITION, leaderEpoch, Set.of(1))).isTrue();
+    }
+
+    @Test
+    void changesOfPartitionsThatHaveMovedAwayDoNotEachCostAScanOfAllRoles() {
+        for (int number = 1; number <= 50; number++) {
+            roles.put(new PartitionId("moved", number), 0);
+        }
+        List<PartitionId> moved = List.copyOf(roles.keySet());
+        moved.forEach(partition -> store(partition, 2));
+        report(OTHER_REGENT_NODE);
+        assertOpensAfter(COMMIT_WAIT_MS);
+        withdrawReports();
+        assertStays(true, READ_MS);
+        roles.clear();
+        scans = 0;
+
+        moved.forEach(partition -> store(partition, 2));
+
+        assertStays(true, READ_MS);
+        assertThat(scans).isEqualTo(1);
+    }
+
+    /** A deletion does not wait for a broker whose replica has been reassigned. */
+    @Test
+    void aDeletionOpensNothingOnABrokerThatIsStillCutOff() {
+        store(2);
+        report(OTHER_REGENT_NODE, 2);
+        assertStays(false, LONG_MS);
+        zk.get(controller.multi(List.of(Op.delete(PATH, -1))));
+        assertStays(false, LONG_MS);
     }
 
     @Test

@@ -56,7 +56,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A node that lacks the controller role or is reported as silent never starts an election. If it finds the
- *       controller dead, it only deletes {@code /controller}, as a disqualified node does.
+ *       controller dead, it only deletes {@code /controller}, as does a node that is disqualified or misses most
+ *       brokers.
  *   <li>Being unfit delays a node's election for a vacant {@code /controller}, but does not prevent it. A poor
  *       controller is better than none.
  *   <li>Only a preferred node replaces a working controller. It must reach half of the brokers and have no errors in

@@ -142,7 +142,7 @@ class RollCallTest extends PeerFixture {
         deliver(new StoreEvent.ElectionLost(OptionalInt.of(2)));
 
         die(2);
-        pass(60_000);
+        pass(DeathReports.RECONNECT_MS - 1);
         assertThat(store.replacedControllers).isEmpty();
         assertThat(store.removedControllers).isEmpty();
 
@@ -175,6 +175,24 @@ class RollCallTest extends PeerFixture {
         pass(DeathReports.RECONNECT_MS);
         answer(2);
 
+        assertThat(loop.status().suspected()).containsOnly(4);
+    }
+
+    /** The peer that answers was not reported, for example because it started while this node reached nobody. */
+    @Test
+    void theFirstAnswerAfterALongIsolationGivesTheReportedPeersTimeToRespond() {
+        becomeActive();
+        List.of(3, 4).forEach(this::die);
+        pass(60_000);
+
+        answer(2);
+        pass(1_000);
+        assertThat(loop.status().suspected()).isEmpty();
+
+        peers.revive(3, epochOf(3));
+        run();
+        pass(DeathReports.RECONNECT_MS);
+        answer(2);
         assertThat(loop.status().suspected()).containsOnly(4);
     }
 

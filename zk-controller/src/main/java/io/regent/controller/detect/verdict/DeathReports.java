@@ -3,10 +3,8 @@ package io.regent.controller.detect.verdict;
 import io.regent.controller.loop.port.LoopPorts;
 import io.regent.controller.loop.port.PeerWatch;
 import io.regent.controller.loop.state.CurrentPhase;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,13 +48,14 @@ public final class DeathReports {
     private final RollCalls rollCalls;
     private final Listener listener;
 
-    /** The reports that are not verdicts yet, by node id. */
-    private final Map<Integer, PeerWatch.Dead> unconfirmed = new TreeMap<>();
+    /** The reports that wait for the first check, by node id. */
+    private final Map<Integer, PeerWatch.Dead> awaitingClose = new TreeMap<>();
 
-    /** The nodes whose reports have passed the first check. */
-    private final Set<Integer> awaitingAnswer = new HashSet<>();
+    /** The reports that wait for the second check, by node id. */
+    private final Map<Integer, PeerWatch.Dead> awaitingAnswer = new TreeMap<>();
 
-    private long reconnectingUntilMs = Long.MIN_VALUE;
+    /** Answers confirm reports for {@link #RECONNECT_MS} from this time. A later one ends an isolation. */
+    private long confirmsFromMs = Long.MIN_VALUE;
 
     public DeathReports(LoopPorts ports, CurrentPhase phase, Peers peers, RollCalls rollCalls, Listener listener) {
         this.ports = ports;
@@ -68,18 +67,16 @@ public final class DeathReports {
 
     /** A node was reported dead. */
     public void died(PeerWatch.Dead dead) {
-        unconfirmed.put(dead.brokerId(), dead);
+        awaitingClose.put(dead.brokerId(), dead);
         awaitingAnswer.remove(dead.brokerId());
         checkConnection(dead, ports.timers().nowMs());
     }
 
     /** A node that was reported dead is alive. */
     public void revived(PeerWatch.Revived revived) {
-        unconfirmed.remove(revived.brokerId());
-        if (awaitingAnswer.remove(revived.brokerId()) && !pending().isEmpty()) {
-            // The other reports may be just as wrong, so that node's answer must not confirm them yet.
-            reconnectingUntilMs = ports.timers().nowMs() + RECONNECT_MS;
-            phase.afterInAnyPhase(RECONNECT_MS, rollCalls::begin);
+        awaitingClose.remove(revived.brokerId());
+        if (awaitingAnswer.remove(revived.brokerId()) != null) {
+            awaitOtherPeers();
         }
         peers.revived(revived);
         listener.revived(revived.brokerId(), "it is responding");
@@ -87,20 +84,32 @@ public final class DeathReports {
 
     /** Records an answer to a roll call, and confirms the reports that have waited for it. */
     public void answered(PeerWatch.Answered answer) {
-        if (rollCalls.answered(answer) && ports.timers().nowMs() >= reconnectingUntilMs) {
-            pending().stream()
-                    .filter(dead -> awaitingAnswer.contains(dead.brokerId()))
-                    .forEach(this::confirm);
+        long nowMs = ports.timers().nowMs();
+        if (!rollCalls.answered(answer) || nowMs < confirmsFromMs) {
+            return;
+        }
+        if (nowMs < confirmsFromMs + RECONNECT_MS) {
+            current(awaitingAnswer).forEach(this::confirm);
+        } else {
+            awaitOtherPeers();
         }
     }
 
-    private List<PeerWatch.Dead> pending() {
-        unconfirmed.values().removeIf(dead -> !peers.isWatched(dead));
-        return List.copyOf(unconfirmed.values());
+    /** This node's own way may just have returned, so the reported peers get time to respond too. */
+    private void awaitOtherPeers() {
+        if (!current(awaitingAnswer).isEmpty()) {
+            confirmsFromMs = ports.timers().nowMs() + RECONNECT_MS;
+            phase.afterInAnyPhase(RECONNECT_MS, rollCalls::begin);
+        }
+    }
+
+    private List<PeerWatch.Dead> current(Map<Integer, PeerWatch.Dead> reports) {
+        reports.values().removeIf(dead -> !peers.isWatched(dead));
+        return List.copyOf(reports.values());
     }
 
     private void checkConnection(PeerWatch.Dead dead, long reportedMs) {
-        if (!pending().contains(dead)) {
+        if (!current(awaitingClose).contains(dead)) {
             return;
         }
         if (dead.sign() == PeerWatch.Sign.CLOSED_CONNECTIONS && ports.link().isConnected(dead.brokerId())) {
@@ -110,24 +119,25 @@ public final class DeathReports {
                     () -> checkConnection(dead, reportedMs));
             return;
         }
+        awaitingClose.remove(dead.brokerId());
         rollCalls.begin();
         if (ports.peers().decidesAlone() && peers.nodes().size() <= 2) {
             confirm(dead);
         } else {
-            awaitingAnswer.add(dead.brokerId());
+            awaitingAnswer.put(dead.brokerId(), dead);
+            confirmsFromMs = Math.max(confirmsFromMs, ports.timers().nowMs());
             phase.afterInAnyPhase(FREQUENT_CHECKS_MS, () -> warnIfUnconfirmed(dead));
         }
     }
 
     private void confirm(PeerWatch.Dead dead) {
-        unconfirmed.remove(dead.brokerId());
         awaitingAnswer.remove(dead.brokerId());
         peers.died(dead);
         listener.died(dead);
     }
 
     private void warnIfUnconfirmed(PeerWatch.Dead dead) {
-        if (pending().contains(dead)) {
+        if (current(awaitingAnswer).contains(dead)) {
             LOG.warn(
                     "Node {} appears to be dead, but no other node confirms that this node's own network works."
                             + " It keeps its roles until another node responds or its ZooKeeper session ends.",

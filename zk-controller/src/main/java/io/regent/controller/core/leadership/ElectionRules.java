@@ -120,11 +120,16 @@ public final class ElectionRules {
 
     /**
      * The member that replaces a leader. Kafka would also elect a suspected one, which may be alive and complete. An
-     * avoided member may not learn of its election, so other reachable ones come first.
+     * avoided member may not learn of its election, so other reachable ones come first, and then those that have
+     * answered.
      */
     OptionalInt successorAmong(Replicas members) {
         Replicas ordered = bestFirst(replicas.filter(members::contains));
-        return ordered.filter(id -> isReachable(id) && !image.avoided().contains(id)).union(ordered).stream()
+        return ordered
+                .filter(id -> isReachable(id) && !image.avoided().contains(id))
+                .union(ordered.filter(this::hasAnswered))
+                .union(ordered)
+                .stream()
                 .findFirst();
     }
 

@@ -106,6 +106,9 @@ class StartingBrokerTest {
             }
         }
         softly.assertAll();
+        assertThat(errors(existing.of(ApiKeys.TXN_OFFSET_COMMIT, (short) 1)))
+                .as("older producers take COORDINATOR_LOAD_IN_PROGRESS as fatal")
+                .containsExactly(Errors.COORDINATOR_NOT_AVAILABLE);
         assertThat(errors(existing.of(ApiKeys.API_VERSIONS))).containsExactly(Errors.NONE);
         assertThat(errors(existing.of(ApiKeys.DESCRIBE_CONFIGS))).containsExactly(Errors.NONE);
         assertThat(errors(missing.of(ApiKeys.LIST_OFFSETS))).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);

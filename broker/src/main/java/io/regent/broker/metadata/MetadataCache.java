@@ -81,6 +81,13 @@ public final class MetadataCache {
         return mayExist ? whileStarting : Errors.UNKNOWN_TOPIC_ID;
     }
 
+    /** The error for a partition in a request to a coordinator. It is NONE if the partition exists. */
+    public Errors coordinatorError(String topic, int partition) {
+        return current.contains(new TopicPartition(topic, partition))
+                ? Errors.NONE
+                : missingError(topic, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    }
+
     /** Throws the error for a client unless the topic is announced, or was in ZooKeeper at the start. */
     public void requireTopic(String name) {
         if (unannounced.filter(topics -> topics.contains(name)).isEmpty() && !current.contains(name)) {

@@ -5,7 +5,6 @@ import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
-import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
@@ -13,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -87,20 +85,17 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
         Predicate<String> readable =
                 access.allowsEach(AclOperation.READ, ResourceType.TOPIC, data.topics(), OffsetCommitRequestTopic::name);
 
-        MetadataSnapshot now = metadata.current();
         List<OffsetCommitRequestTopic> known = new ArrayList<>();
         for (OffsetCommitRequestTopic topic : data.topics()) {
             List<OffsetCommitRequestPartition> partitions = new ArrayList<>();
             for (OffsetCommitRequestPartition partition : topic.partitions()) {
-                if (!readable.test(topic.name())) {
-                    response.addPartition(topic.name(), partition.partitionIndex(), Errors.TOPIC_AUTHORIZATION_FAILED);
-                } else if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
+                Errors error = readable.test(topic.name())
+                        ? metadata.coordinatorError(topic.name(), partition.partitionIndex())
+                        : Errors.TOPIC_AUTHORIZATION_FAILED;
+                if (error == Errors.NONE) {
                     partitions.add(partition);
                 } else {
-                    response.addPartition(
-                            topic.name(),
-                            partition.partitionIndex(),
-                            metadata.missingError(topic.name(), Errors.COORDINATOR_LOAD_IN_PROGRESS));
+                    response.addPartition(topic.name(), partition.partitionIndex(), error);
                 }
             }
             if (!partitions.isEmpty()) {
@@ -198,20 +193,17 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
         Predicate<String> readable =
                 access.allowsEach(AclOperation.READ, ResourceType.TOPIC, data.topics(), OffsetDeleteRequestTopic::name);
 
-        MetadataSnapshot now = metadata.current();
         OffsetDeleteRequestTopicCollection known = new OffsetDeleteRequestTopicCollection();
         for (OffsetDeleteRequestTopic topic : data.topics()) {
             List<OffsetDeleteRequestPartition> partitions = new ArrayList<>();
             for (OffsetDeleteRequestPartition partition : topic.partitions()) {
-                if (!readable.test(topic.name())) {
-                    response.addPartition(topic.name(), partition.partitionIndex(), Errors.TOPIC_AUTHORIZATION_FAILED);
-                } else if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
+                Errors error = readable.test(topic.name())
+                        ? metadata.coordinatorError(topic.name(), partition.partitionIndex())
+                        : Errors.TOPIC_AUTHORIZATION_FAILED;
+                if (error == Errors.NONE) {
                     partitions.add(partition);
                 } else {
-                    response.addPartition(
-                            topic.name(),
-                            partition.partitionIndex(),
-                            metadata.missingError(topic.name(), Errors.COORDINATOR_LOAD_IN_PROGRESS));
+                    response.addPartition(topic.name(), partition.partitionIndex(), error);
                 }
             }
             if (!partitions.isEmpty()) {

@@ -6,7 +6,6 @@ import io.regent.broker.coordination.TransactionVerifier;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.group.convert.TopicSnapshot;
 import io.regent.broker.metadata.MetadataCache;
-import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
@@ -55,7 +54,7 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
         TxnOffsetCommitResponse.Builder response = new TxnOffsetCommitResponse.Builder();
         List<TxnOffsetCommitRequestTopic> known = known(data, request.access(), response);
         if (known.isEmpty()) {
-            request.reply(response.build());
+            request.reply(forVersion(request, response.build()));
             return;
         }
         TxnOffsetCommitRequestData commit = data.duplicate().setTopics(known);
@@ -70,20 +69,17 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
         Predicate<String> readable = access.allowsEach(
                 AclOperation.READ, ResourceType.TOPIC, data.topics(), TxnOffsetCommitRequestTopic::name);
 
-        MetadataSnapshot now = metadata.current();
         List<TxnOffsetCommitRequestTopic> known = new ArrayList<>();
         for (TxnOffsetCommitRequestTopic topic : data.topics()) {
             List<TxnOffsetCommitRequestPartition> partitions = new ArrayList<>();
             for (TxnOffsetCommitRequestPartition partition : topic.partitions()) {
-                if (!readable.test(topic.name())) {
-                    response.addPartition(topic.name(), partition.partitionIndex(), Errors.TOPIC_AUTHORIZATION_FAILED);
-                } else if (now.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
+                Errors error = readable.test(topic.name())
+                        ? metadata.coordinatorError(topic.name(), partition.partitionIndex())
+                        : Errors.TOPIC_AUTHORIZATION_FAILED;
+                if (error == Errors.NONE) {
                     partitions.add(partition);
                 } else {
-                    response.addPartition(
-                            topic.name(),
-                            partition.partitionIndex(),
-                            metadata.missingError(topic.name(), Errors.COORDINATOR_LOAD_IN_PROGRESS));
+                    response.addPartition(topic.name(), partition.partitionIndex(), error);
                 }
             }
             if (!partitions.isEmpty()) {

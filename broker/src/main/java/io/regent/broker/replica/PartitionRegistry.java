@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -107,7 +106,7 @@ public final class PartitionRegistry {
         if (partition != null) {
             return partition;
         }
-        throw missing(topicPartition).get();
+        throw missing(topicPartition);
     }
 
     /**
@@ -122,17 +121,17 @@ public final class PartitionRegistry {
                         "Broker " + context.brokerId() + " has no log for " + topicPartition + " yet"));
     }
 
-    private Supplier<RuntimeException> missing(TopicPartition topicPartition) {
+    private RuntimeException missing(TopicPartition topicPartition) {
         if (isOffline(topicPartition)) {
-            return () -> new KafkaStorageException(
+            return new KafkaStorageException(
                     "The log of " + topicPartition + " on broker " + context.brokerId() + " is offline");
         }
         // The controller's requests may not have reached this broker yet, so the client should retry.
         Errors ifUnknown = context.metadata().missingError(topicPartition.topic(), Errors.NOT_LEADER_OR_FOLLOWER);
         return ifUnknown == Errors.NOT_LEADER_OR_FOLLOWER || isKnown(topicPartition)
-                ? () -> new NotLeaderOrFollowerException(
+                ? new NotLeaderOrFollowerException(
                         "Broker " + context.brokerId() + " does not host a replica of " + topicPartition)
-                : () -> new UnknownTopicOrPartitionException("Partition " + topicPartition + " does not exist");
+                : new UnknownTopicOrPartitionException("Partition " + topicPartition + " does not exist");
     }
 
     /** Whether a partition without an online replica here is known to exist. */
@@ -142,6 +141,6 @@ public final class PartitionRegistry {
 
     /** As {@link #require}, as an error code. */
     public Errors missingError(TopicPartition topicPartition) {
-        return Errors.forException(missing(topicPartition).get());
+        return Errors.forException(missing(topicPartition));
     }
 }

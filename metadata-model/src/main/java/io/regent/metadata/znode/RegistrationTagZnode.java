@@ -41,11 +41,6 @@ public final class RegistrationTagZnode {
         json.writeNumberField("previous_epoch", tag.previousEpoch());
     }
 
-    /** A tag without locks. */
-    public static byte[] encode(RegistrationTag tag) {
-        return Json.object(json -> writeFields(json, tag));
-    }
-
     /** Reads a tag. Empty for format 1, which has no data. */
     public static Optional<RegistrationTag> decode(String path, byte[] data) throws BadZnodeException {
         if (data == null || data.length == 0) {

@@ -79,7 +79,7 @@ class HistoryZnodesTest {
                 .isEqualTo(data);
         assertThat(ProcessLocksField.decode(TAG, data)).containsOnly("a", "b");
         assertThat(RegistrationTagZnode.decode(TAG, data)).contains(new RegistrationTag(7));
-        assertThat(ProcessLocksField.decode(TAG, RegistrationTagZnode.encode(new RegistrationTag(7))))
+        assertThat(ProcessLocksField.decode(TAG, json("{'version':2,'previous_epoch':7}")))
                 .isEmpty();
     }
 
@@ -99,7 +99,8 @@ class HistoryZnodesTest {
     void aTagHasItsStoredFormat(long epoch) throws BadZnodeException {
         byte[] data = json("{'version':2,'previous_epoch':" + epoch + "}");
 
-        assertThat(RegistrationTagZnode.encode(new RegistrationTag(epoch))).isEqualTo(data);
+        assertThat(Json.object(json -> RegistrationTagZnode.writeFields(json, new RegistrationTag(epoch))))
+                .isEqualTo(data);
         assertThat(RegistrationTagZnode.decode(TAG, data)).contains(new RegistrationTag(epoch));
     }
 

@@ -59,7 +59,7 @@ final class Rendering {
 
     private static String names(int broker, PartitionSet set, Announcements announcements) {
         List<String> names = new ArrayList<>();
-        set.forEach(p -> names.add(p + (announcements.newReplicas().contains(broker, p) ? "(new)" : "")));
+        set.forEach(p -> names.add(p + (announcements.newReplicas().on(broker).contains(p) ? "(new)" : "")));
         return joined(names);
     }
 

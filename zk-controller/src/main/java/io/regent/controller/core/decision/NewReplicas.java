@@ -1,6 +1,5 @@
 package io.regent.controller.core.decision;
 
-import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,11 +19,5 @@ public record NewReplicas(PartitionSet partitions, SortedMap<Integer, PartitionS
     /** The partitions whose replica on this broker is new. */
     public PartitionSet on(int brokerId) {
         return partitions.plus(added.getOrDefault(brokerId, PartitionSet.EMPTY));
-    }
-
-    /** Whether the replica of this partition on this broker is new. */
-    public boolean contains(int brokerId, PartitionId partition) {
-        return partitions.contains(partition)
-                || added.getOrDefault(brokerId, PartitionSet.EMPTY).contains(partition);
     }
 }

@@ -46,7 +46,7 @@ final class Heartbeat {
     private final Connector connector;
     private final Listener listener;
 
-    private HeartbeatState state = HeartbeatState.atStart(SocketPeerWatch.nowMs());
+    private HeartbeatState state;
     /** Whether the peer was found dead or hung, and has not responded since. */
     private boolean presumedDead;
 
@@ -86,6 +86,7 @@ final class Heartbeat {
         this.endpoint = endpoint;
         this.timeouts = timeouts;
         this.listener = listener;
+        this.state = HeartbeatState.atStart(SocketPeerWatch.nowMs(loop));
     }
 
     /** A connection was made. Heartbeats use the first connection that is open. */
@@ -105,7 +106,7 @@ final class Heartbeat {
                 || silent
                 || answeredRollCall < rollCall
                 || state.waitingMs().isPresent()) {
-            sendOnWatched(SocketPeerWatch.nowMs());
+            sendOnWatched(SocketPeerWatch.nowMs(loop));
         }
         Handshake.whenClosed(made, rejected -> {
             if (watched != made) {
@@ -115,8 +116,8 @@ final class Heartbeat {
                 responded(made);
                 backsOff = true;
             } else {
-                followHandshakes(SocketPeerWatch.nowMs());
-                state = state.waiting(SocketPeerWatch.nowMs());
+                followHandshakes(SocketPeerWatch.nowMs(loop));
+                state = state.waiting(SocketPeerWatch.nowMs(loop));
             }
             watched = null;
         });
@@ -126,13 +127,13 @@ final class Heartbeat {
     void callRoll(long number) {
         rollCall = number;
         if (watched != null && sentInRollCall < number && state.waitingMs().isEmpty()) {
-            sendOnWatched(SocketPeerWatch.nowMs());
+            sendOnWatched(SocketPeerWatch.nowMs(loop));
         }
     }
 
     private void answerRollCall() {
         if (sentInRollCall < rollCall) {
-            sendOnWatched(SocketPeerWatch.nowMs());
+            sendOnWatched(SocketPeerWatch.nowMs(loop));
         } else if (answeredRollCall < rollCall) {
             answeredRollCall = rollCall;
             listener.answered(rollCall);
@@ -149,7 +150,7 @@ final class Heartbeat {
     void connectFailed() {
         if (backsOff) {
             backsOff = false;
-            state = state.waiting(SocketPeerWatch.nowMs());
+            state = state.waiting(SocketPeerWatch.nowMs(loop));
         }
     }
 
@@ -273,7 +274,7 @@ final class Heartbeat {
         second = made;
         connecting.addListener(done -> {
             if (done.isSuccess() && second == made) {
-                state = state.accepted(SocketPeerWatch.nowMs());
+                state = state.accepted(SocketPeerWatch.nowMs(loop));
                 sendRequest(made);
             }
         });
@@ -281,7 +282,7 @@ final class Heartbeat {
             if (rejected) {
                 responded(made);
             } else if (second == made) {
-                followHandshakes(SocketPeerWatch.nowMs());
+                followHandshakes(SocketPeerWatch.nowMs(loop));
                 second = null;
                 state = state.notAccepted();
             }
@@ -294,7 +295,7 @@ final class Heartbeat {
         }
         boolean watchedIsBroken = by == second;
         responses++;
-        state = state.responded(SocketPeerWatch.nowMs());
+        state = state.responded(SocketPeerWatch.nowMs(loop));
         closeSecond();
         if (watchedIsBroken && watched != null) {
             // The first connection is broken somewhere in between. PeerConnections replaces it at once.

@@ -1,7 +1,5 @@
 package io.regent.controller.detect;
 
-import java.util.stream.LongStream;
-
 /**
  * After how long without a response a peer is reported. 0 stands for never.
  *
@@ -19,6 +17,6 @@ public record HeartbeatTimeouts(long hangMs, long silenceMs) {
 
     /** The shorter of the two, by which heartbeats are sent. */
     long shortestMs() {
-        return LongStream.of(hangMs, silenceMs).filter(ms -> ms > 0).min().orElse(0);
+        return hangMs == 0 || silenceMs == 0 ? hangMs + silenceMs : Math.min(hangMs, silenceMs);
     }
 }

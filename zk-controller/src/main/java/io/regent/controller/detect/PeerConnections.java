@@ -78,7 +78,7 @@ final class PeerConnections {
     private final Optional<Heartbeat> heartbeat;
     private final List<Channel> channels = new ArrayList<>();
 
-    private SocketEvidence evidence = SocketEvidence.none(SocketPeerWatch.nowMs());
+    private SocketEvidence evidence;
     private Optional<Future<?>> nextAttempt = Optional.empty();
 
     /**
@@ -124,6 +124,7 @@ final class PeerConnections {
         this.peer = peer;
         this.endpoint = endpoint;
         this.listener = listener;
+        this.evidence = SocketEvidence.none(SocketPeerWatch.nowMs(loop));
         this.heartbeat = connector.canSendRequests(endpoint)
                 ? Optional.of(new Heartbeat(loop, peer.id(), endpoint, timeouts, connector, new HeartbeatListener()))
                 : Optional.empty();
@@ -174,7 +175,7 @@ final class PeerConnections {
             reportedSilent = previous.reportedSilent;
         }
         if (inherited || reportedSilent) {
-            eagerUntilMs = SocketPeerWatch.nowMs() + EAGER_MS;
+            eagerUntilMs = SocketPeerWatch.nowMs(loop) + EAGER_MS;
         }
     }
 
@@ -259,7 +260,7 @@ final class PeerConnections {
         route = Connector.routeOf(made);
         lastAttemptFailed = false;
         evidence = evidence.connected();
-        long sinceMs = SocketPeerWatch.nowMs();
+        long sinceMs = SocketPeerWatch.nowMs(loop);
         listener.connected(peer.id());
         heartbeat.ifPresentOrElse(each -> each.connected(made), () -> reportAliveIfItStaysOpen(made));
         connectAfter(SocketEvidence.STAGGER_MS);
@@ -271,7 +272,7 @@ final class PeerConnections {
             if (rejected) {
                 rejected();
             } else {
-                closed(SocketPeerWatch.nowMs() - sinceMs);
+                closed(SocketPeerWatch.nowMs(loop) - sinceMs);
             }
         });
     }
@@ -288,7 +289,7 @@ final class PeerConnections {
 
     private void closed(long ageMs) {
         rejections = 0;
-        evidence = evidence.closed(ageMs, SocketPeerWatch.nowMs());
+        evidence = evidence.closed(ageMs, SocketPeerWatch.nowMs(loop));
         if (channels.isEmpty()) {
             listener.disconnected(peer.id());
         }
@@ -326,7 +327,7 @@ final class PeerConnections {
             route = Optional.empty();
         }
         reportIfDead();
-        connectAfter(SocketPeerWatch.nowMs() < eagerUntilMs ? SocketEvidence.SECOND_TRY_MS : evidence.nextTryMs());
+        connectAfter(SocketPeerWatch.nowMs(loop) < eagerUntilMs ? SocketEvidence.SECOND_TRY_MS : evidence.nextTryMs());
     }
 
     private void reportIfDead() {

@@ -1,7 +1,6 @@
 package io.regent.controller.detect;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -42,11 +41,7 @@ public final class SocketPeerWatch implements PeerWatch {
     private final HeartbeatTimeouts timeouts;
     private final Connector connector;
     private final SilenceMeter meter;
-    private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(
-            1,
-            EssentialThreads.current().watching(new DefaultThreadFactory("peer-watch", true)),
-            NioIoHandler.newFactory());
-    private final EventLoop loop = group.next();
+    private final EventLoop loop;
     private final Map<Integer, PeerConnections> connections = new HashMap<>();
     private final Suspects suspects = new Suspects();
     private final Map<Integer, ConnectionState> contacts = new ConcurrentHashMap<>();
@@ -68,10 +63,21 @@ public final class SocketPeerWatch implements PeerWatch {
 
     /** @param nodeId this node, which is not watched */
     public SocketPeerWatch(int nodeId, Connector connector, HeartbeatTimeouts timeouts) {
+        this(nodeId, connector, timeouts, newEventLoop());
+    }
+
+    /** @param loop provides the thread and the clock, and is shut down with this watch */
+    public SocketPeerWatch(int nodeId, Connector connector, HeartbeatTimeouts timeouts, EventLoop loop) {
+        this.loop = loop;
         this.nodeId = nodeId;
         this.connector = connector;
         this.timeouts = timeouts;
         this.meter = new SilenceMeter(nodeId, HeartbeatState.restMs(timeouts.shortestMs()));
+    }
+
+    private static EventLoop newEventLoop() {
+        var threads = EssentialThreads.current().watching(new DefaultThreadFactory("peer-watch", true));
+        return new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory()).next();
     }
 
     public SilenceMeter meter() {
@@ -114,11 +120,11 @@ public final class SocketPeerWatch implements PeerWatch {
 
     private void startHeartbeats() {
         long intervalMs = Math.max(1, timeouts.shortestMs() / TICKS_PER_TIMEOUT);
-        PauseDetector pauses = new PauseDetector(intervalMs, nowMs());
-        measuredMs = nowMs();
+        PauseDetector pauses = new PauseDetector(intervalMs, nowMs(loop));
+        measuredMs = nowMs(loop);
         var periodic = loop.scheduleWithFixedDelay(
                 () -> {
-                    long nowMs = nowMs();
+                    long nowMs = nowMs(loop);
                     boolean resumed = pauses.wasPausedBefore(nowMs) || stalled;
                     connections.values().forEach(peer -> {
                         if (resumed) {
@@ -201,7 +207,7 @@ public final class SocketPeerWatch implements PeerWatch {
     }
 
     private void publishState(int brokerId) {
-        contacts.put(brokerId, connections.get(brokerId).state(nowMs()));
+        contacts.put(brokerId, connections.get(brokerId).state(nowMs(loop)));
     }
 
     private final class ConnectionListener implements PeerConnections.Listener {
@@ -214,7 +220,7 @@ public final class SocketPeerWatch implements PeerWatch {
         @Override
         public void disconnected(int brokerId) {
             publishState(brokerId);
-            suspects.add(brokerId, nowMs());
+            suspects.add(brokerId, nowMs(loop));
         }
 
         @Override
@@ -251,7 +257,7 @@ public final class SocketPeerWatch implements PeerWatch {
             }
             meter.disturb();
             LOG.info("Broker {} is responding again", brokerId);
-            reportSilence(nowMs());
+            reportSilence(nowMs(loop));
         }
     }
 
@@ -278,7 +284,7 @@ public final class SocketPeerWatch implements PeerWatch {
             return;
         }
         meter.disturb();
-        if (report.sign() != Sign.CLOSED_CONNECTIONS || limit.allows(report.brokerId(), nowMs())) {
+        if (report.sign() != Sign.CLOSED_CONNECTIONS || limit.allows(report.brokerId(), nowMs(loop))) {
             LOG.info("Broker {} is suspected: {}", report.brokerId(), report.evidence());
             listener.accept(report);
         } else {
@@ -317,16 +323,16 @@ public final class SocketPeerWatch implements PeerWatch {
 
     @Override
     public boolean isSuspect(int brokerId) {
-        return suspects.contains(brokerId, nowMs());
+        return suspects.contains(brokerId, nowMs(loop));
     }
 
     @Override
     public boolean hasSuspects() {
-        return suspects.containsAny(nowMs());
+        return suspects.containsAny(nowMs(loop));
     }
 
-    static long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    static long nowMs(EventLoop loop) {
+        return TimeUnit.NANOSECONDS.toMillis(loop.ticker().nanoTime());
     }
 
     /** Runs the task on the thread that watches the peers. No failure is detected while the task blocks. */
@@ -341,6 +347,6 @@ public final class SocketPeerWatch implements PeerWatch {
             connections.values().forEach(PeerConnections::close);
             connections.clear();
         });
-        var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

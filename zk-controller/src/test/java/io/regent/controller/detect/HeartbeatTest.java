@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.netty.util.concurrent.Ticker;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.loop.port.PeerWatch;
@@ -355,7 +356,7 @@ class HeartbeatTest {
                         () -> {
                             var unused = watch.meter().take();
                             Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
-                            return SocketPeerWatch.nowMs();
+                            return TimeUnit.NANOSECONDS.toMillis(Ticker.systemTicker().nanoTime());
                         },
                         watch::executeOnNetworkThread)
                 .get(PATIENCE_MS, TimeUnit.MILLISECONDS);
@@ -366,7 +367,7 @@ class HeartbeatTest {
                         () -> watch.meter().take().peers().getOrDefault(2, new SilenceDay.Peer(0, 0)),
                         peer -> peer.longestMs() > 2_300);
 
-        assertThat(measured.longestMs()).isLessThanOrEqualTo(SocketPeerWatch.nowMs() - resumedMs);
+        assertThat(measured.longestMs()).isLessThanOrEqualTo(TimeUnit.NANOSECONDS.toMillis(Ticker.systemTicker().nanoTime()) - resumedMs);
         assertThat(reports).isEmpty();
     }
 

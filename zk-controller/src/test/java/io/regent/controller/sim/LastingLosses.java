@@ -1,5 +1,6 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.sim.check.MetadataViews;
 import io.regent.controller.sim.check.PlanConvergence;
 import io.regent.controller.sim.runtime.SimClock;
 import io.regent.metadata.Assignment;
@@ -129,7 +130,6 @@ final class LastingLosses {
             world.trace().add("node " + node.id() + " dies for good");
             dead.add(node.id());
             node.kill();
-            world.noticeDeath(node);
         }
     }
 
@@ -140,7 +140,7 @@ final class LastingLosses {
     }
 
     private List<String> unfinished() {
-        List<String> unfinished = new ArrayList<>();
+        List<String> unfinished = new ArrayList<>(MetadataViews.differences(world));
         world.safetyChecks().states().forEach((partition, state) -> {
             Assignment assignment = world.safetyChecks().assignment(partition);
             if (hasSource(partition) && !isRestored(partition, assignment, state)) {

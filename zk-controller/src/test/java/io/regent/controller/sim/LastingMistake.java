@@ -1,5 +1,6 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.sim.check.MetadataViews;
 import io.regent.controller.sim.runtime.SimClock;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
@@ -76,7 +77,6 @@ final class LastingMistake {
         if (clock.oneIn(2)) {
             world.trace().add("node " + node.id() + " is killed");
             node.kill();
-            world.noticeDeath(node);
         } else {
             world.trace().add("node " + node.id() + " shuts down");
             node.stop();
@@ -112,7 +112,7 @@ final class LastingMistake {
     }
 
     private List<String> unserved() {
-        List<String> unserved = new ArrayList<>();
+        List<String> unserved = new ArrayList<>(MetadataViews.differences(world));
         if (world.controllerNode().isEmpty() || isControllerDisabled()) {
             unserved.add("no healthy node is the controller");
         }

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Random client requests and failures of a simulated cluster. */
 final class RandomEvents {
@@ -40,6 +39,7 @@ final class RandomEvents {
     private static final int LONGEST_IDLE_MS = 20_000;
     private static final int LONGEST_MISTAKE_MS = 30_000;
 
+    private static final int LONGEST_REFUSAL_MS = 3_000;
     private static final int VERDICTS_IN_A_ROW = 12;
     private static final int LONGEST_STORM_MS = 4_000;
 
@@ -89,6 +89,20 @@ final class RandomEvents {
         world.pass(clock.oneIn(5) ? clock.chance(4_000) : clock.chance(250));
     }
 
+    /** Causes one fault of a node or of the network, and mostly leaves the cluster enough time to reach its verdicts. */
+    void failSlowly() {
+        switch (clock.chance(8)) {
+            case 0, 1 -> stop();
+            case 2, 3 -> hangAndDie();
+            case 4 -> pause(node(), clock.chance(LONGEST_PAUSE_MS));
+            case 5 -> crash();
+            case 6 -> kill();
+            default -> cut();
+        }
+        world.pass(clock.chance(SimNode.SESSION_TIMEOUT_MS));
+        restart();
+    }
+
     private void administer() {
         switch (clock.chance(16)) {
             case 0, 1, 2, 3, 4, 5 -> create();
@@ -117,7 +131,7 @@ final class RandomEvents {
     }
 
     private void fail() {
-        switch (clock.chance(22)) {
+        switch (clock.chance(23)) {
             case 0, 1 -> kill();
             case 2 -> stop();
             case 3 -> pause(oftenTheController(), clock.chance(LONGEST_PAUSE_MS));
@@ -128,14 +142,15 @@ final class RandomEvents {
             case 8 -> failServer();
             case 9 -> failEnsemble();
             case 10 -> slowZooKeeper();
-            case 11 -> cutLinks();
+            case 11 -> cut();
             case 12 -> breakLink();
-            case 13 -> suspect();
+            case 13 -> restartProxy(node(), oftenTheController());
             case 14 -> changeAddresses();
             case 15 -> crash();
             case 16 -> staggeredDeaths();
             case 17 -> pausesInTurn();
             case 18 -> pausesRepeatedly();
+            case 19 -> hangAndDie();
             default -> rareEvent();
         }
     }
@@ -268,7 +283,6 @@ final class RandomEvents {
         if (node.isUp()) {
             world.trace().add("node " + node.id() + " is killed");
             node.kill();
-            world.noticeDeath(node);
         }
     }
 
@@ -302,7 +316,6 @@ final class RandomEvents {
                 node.kill();
             }
         }
-        world.noticeDeath(node);
         if (clock.oneIn(8)) {
             long ms = SimController.RECOVERY_TIMEOUT_MS + SimNode.SESSION_TIMEOUT_MS + clock.chance(LONGEST_OUTAGE_MS);
             world.trace().add("node " + node.id() + " stays away for " + ms + " ms");
@@ -321,7 +334,7 @@ final class RandomEvents {
     /** One node pauses twice, each time long enough for a verdict. At times nothing else fails meanwhile. */
     private void pausesRepeatedly() {
         SimNode node = node();
-        int pauseMs = (int) world.silenceTimeoutMs() + 1_000;
+        int pauseMs = (int) world.timeouts().silenceMs() + 1_000;
         int periodMs = pauseMs + 1_000;
         pause(node, pauseMs);
         clock.after(periodMs, () -> pause(node, pauseMs));
@@ -330,12 +343,22 @@ final class RandomEvents {
         }
     }
 
+    /** A node hangs until a supervisor replaces its process. */
+    private void hangAndDie() {
+        SimNode node = node();
+        pause(node, LONGEST_PAUSE_MS);
+        clock.after(world.timeouts().silenceMs() + clock.chance(LONGEST_STAGGER_MS), () -> {
+            die(node);
+            world.trace().add("node " + node.id() + " starts");
+            node.start();
+        });
+    }
+
     private void crash() {
         SimNode node = oftenTheController();
         if (node.isUp()) {
             world.trace().add("the machine of node " + node.id() + " fails");
             node.losePower();
-            world.noticeDeath(node);
             if (clock.oneIn(2)) {
                 node.start();
             }
@@ -383,7 +406,6 @@ final class RandomEvents {
             world.trace().add("node " + node.id() + " is paused for " + ms + " ms");
             SimProcess process = node.process();
             process.pause();
-            world.heartbeats().paused(node);
             clock.after(ms, process::resume);
         }
     }
@@ -488,55 +510,25 @@ final class RandomEvents {
         clock.after(clock.chance(10_000), () -> server.lagBy(0));
     }
 
-    private void cutLinks() {
-        if (clock.oneIn(3)) {
-            isolate();
-        } else {
-            cut();
-        }
-    }
-
-    /** A node loses its network, or the network splits in two. The way to ZooKeeper may be another one. */
-    private void isolate() {
-        int ms = clock.chance(clock.oneIn(4) ? LONGEST_CUT_MS : LONGEST_OUTAGE_MS);
-        boolean isOneWay = clock.oneIn(3);
-        Set<Integer> cutOff = new TreeSet<>(Set.of(oftenTheController().id()));
-        if (clock.oneIn(3)) {
-            world.nodes().keySet().stream().filter(id -> clock.oneIn(2)).forEach(cutOff::add);
-        }
-        world.trace().add("nodes " + cutOff + (isOneWay ? " hear" : " reach") + " no others for " + ms + " ms");
-        for (int one : cutOff) {
-            world.nodes().keySet().stream()
-                    .filter(other -> !cutOff.contains(other))
-                    .forEach(other -> {
-                        if (isOneWay) {
-                            world.network().cutOneWay(other, one);
-                        } else {
-                            world.network().cut(one, other);
-                        }
-                        clock.after(ms, () -> world.network().reconnect(one, other));
-                    });
-            if (clock.oneIn(2)) {
-                SimSession session = world.nodes().get(one).session();
+    /** The way to ZooKeeper may be cut too, or be another one. */
+    private void cut() {
+        int ms = clock.chance(clock.oneIn(8) ? LONGEST_CUT_MS : LONGEST_OUTAGE_MS);
+        Cut cut = Cut.random(world, oftenTheController().id());
+        cutFor(cut, ms);
+        for (int id : cut.from()) {
+            if (clock.oneIn(6)) {
+                world.trace().add("node " + id + " reaches no ZooKeeper meanwhile");
+                SimSession session = world.nodes().get(id).session();
                 session.setReachable(false);
                 clock.after(ms, () -> session.setReachable(true));
             }
         }
     }
 
-    private void cut() {
-        int one = node().id();
-        int other = oftenTheController().id();
-        if (one != other) {
-            if (clock.oneIn(3)) {
-                world.trace().add("what node " + one + " sends to node " + other + " is lost");
-                world.network().cutOneWay(one, other);
-            } else {
-                world.trace().add("nodes " + one + " and " + other + " do not reach each other");
-                world.network().cut(one, other);
-            }
-            clock.after(clock.chance(LONGEST_OUTAGE_MS), () -> world.network().reconnect(one, other));
-        }
+    private void cutFor(Cut cut, int ms) {
+        world.trace().add(cut + " lasts for " + ms + " ms");
+        world.network().begin(cut);
+        clock.after(ms, () -> world.network().end(cut));
     }
 
     private void breakLink() {
@@ -546,12 +538,11 @@ final class RandomEvents {
         world.network().breakLinks(one, other, clock.oneIn(2));
     }
 
-    /** A failure detector reports a live node dead. */
-    private void suspect() {
-        SimNode suspected = oftenTheController();
-        SimNode by = node();
-        world.trace().add("node " + by.id() + " reports node " + suspected.id() + " dead");
-        by.suspect(suspected.id());
+    /** A proxy between two nodes restarts, so that the client's failure detector finds a live node dead. */
+    private void restartProxy(SimNode client, SimNode server) {
+        if (client != server) {
+            cutFor(new Cut(Set.of(client.id()), Set.of(server.id()), Cut.Kind.REFUSES, false), clock.chance(LONGEST_REFUSAL_MS));
+        }
     }
 
     /** Failure detectors repeatedly report the active controller dead, or report live brokers dead to it. */
@@ -562,9 +553,9 @@ final class RandomEvents {
                     clock.chance(LONGEST_STORM_MS),
                     () -> world.activeController().ifPresent(active -> {
                         if (clock.oneIn(2)) {
-                            node().suspect(active.id());
+                            restartProxy(node(), active);
                         } else {
-                            active.suspect(node().id());
+                            restartProxy(active, node());
                         }
                     }));
         }

@@ -57,7 +57,6 @@ final class ReturnOfIsr {
             SimNode node = running.remove(clock.chance(running.size()));
             world.trace().add("node " + node.id() + " loses its power");
             node.losePower();
-            world.noticeDeath(node);
             world.pass(clock.chance(clock.oneIn(3) ? 2 * SimNode.SESSION_TIMEOUT_MS : 500));
         }
     }

@@ -101,6 +101,9 @@ public final class SimBroker {
         /** The epoch of the controller that has decided the state. */
         int controllerEpoch;
 
+        /** Whether the replica has led in this process, or has had all records of a leader. */
+        public boolean hasCaughtUp;
+
         Replica(Uuid topicId, SimLog log) {
             this.topicId = topicId;
             this.log = log;
@@ -155,7 +158,7 @@ public final class SimBroker {
     }
 
     /** The controller according to the last UpdateMetadata, if that had an address for it. */
-    OptionalInt controller() {
+    public OptionalInt controller() {
         return liveBrokers.contains(controller) ? OptionalInt.of(controller) : OptionalInt.empty();
     }
 
@@ -287,6 +290,7 @@ public final class SimBroker {
             apply(state, replica);
         }
         if (state.leader() == node.id()) {
+            replica.hasCaughtUp = true;
             world.recordChecks().leads(partition, node.id(), replica);
         }
         return Errors.NONE;

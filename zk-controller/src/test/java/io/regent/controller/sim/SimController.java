@@ -6,7 +6,6 @@ import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
 import io.regent.controller.loop.ControllerLoop;
 import io.regent.controller.loop.port.LoopPorts;
-import io.regent.controller.loop.port.PeerWatch;
 import io.regent.controller.loop.state.NodeSettings;
 import io.regent.controller.loop.status.ControllerMetrics;
 import io.regent.controller.loop.status.TermHistory;
@@ -30,14 +29,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class SimController {
 
-    /** How often a node that was reported dead is tried. */
-    private static final long PROBE_MS = 100;
-
-    /** The longest time for which the cause of a wrong report lasts. */
-    private static final int LONGEST_MISTAKE_MS = 3_000;
-
     /** Longer than most simulated nodes stay away, and shorter than some do. */
-    static final long RECOVERY_TIMEOUT_MS = 20_000;
+    public static final long RECOVERY_TIMEOUT_MS = 20_000;
 
     /** The longest time for which a controller may not have seen a change: it may be paused, or without ZooKeeper. */
     public static final long UNSEEN_MS = 30_000;
@@ -135,9 +128,6 @@ public final class SimController {
         loop.onStandingChanged(node::standingChanged);
         loop.start();
         new SimHealer(world, node, loop).start();
-        if (world.reportsSilence()) {
-            new SimSilence(world, node, peers).start();
-        }
     }
 
     private void wakeUp() {
@@ -186,47 +176,5 @@ public final class SimController {
         metrics.close();
         channels.close();
         store.close();
-    }
-
-    /** The failure detector reports another node dead. Returns the broker epoch that it reported, if it knows one. */
-    Optional<Long> suspect(int other) {
-        Optional<Long> watched = other == node.id() ? Optional.empty() : peers.watchedEpoch(other);
-        watched.ifPresent(epoch -> {
-            report(new PeerWatch.Dead(other, epoch, sign(other), "simulated"));
-            process.after(PROBE_MS + world.clock().chance(LONGEST_MISTAKE_MS), () -> probe(other));
-        });
-        return watched;
-    }
-
-    /** Revokes a report when the node responds, under whatever registration. Ends when the node is gone. */
-    private void probe(int other) {
-        peers.watchedEpoch(other).ifPresent(epoch -> {
-            if (world.nodes().get(other).responds() && world.network().reaches(node, other)) {
-                report(new PeerWatch.Revived(other, epoch));
-            } else {
-                process.after(PROBE_MS, () -> probe(other));
-            }
-        });
-    }
-
-    /** A dead node does not seem to hang; a live one that is reported dead by mistake may. */
-    private PeerWatch.Sign sign(int other) {
-        SimNode suspected = world.nodes().get(other);
-        boolean hangs =
-                suspected.isUp() && (!suspected.isRunning() || world.clock().oneIn(2));
-        return hangs ? PeerWatch.Sign.MISSED_HEARTBEATS : PeerWatch.Sign.CLOSED_CONNECTIONS;
-    }
-
-    /** The failure detector reports this, as soon as the node runs. */
-    void report(PeerWatch.Report sighting) {
-        process.run(() -> {
-            if (sighting instanceof PeerWatch.Dead dead) {
-                world.brokerSafetyChecks().reportedDead(dead.brokerEpoch());
-                world.suspicions().reported(peers, dead);
-            } else if (sighting instanceof PeerWatch.Revived revived) {
-                world.suspicions().revoked(peers, revived.brokerId());
-            }
-            peers.report(sighting);
-        });
     }
 }

@@ -26,7 +26,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /** A simulated controller's connection to a simulated broker. It ends when the broker's process does. */
-final class SimLink implements BrokerConnection {
+final class SimLink implements BrokerConnection, SimNetwork.Connection {
 
     private static final long TIMEOUT_MS = 5_000;
 
@@ -139,7 +139,7 @@ final class SimLink implements BrokerConnection {
             return answer;
         }
         unanswered.add(answer);
-        boolean lost = network.isLost(from, to);
+        boolean lost = network.losesRequests(from, to);
         toBroker.send(() -> {
             if (arriving && !lost) {
                 peer.run(() -> answer(request, answer));
@@ -160,7 +160,7 @@ final class SimLink implements BrokerConnection {
             return;
         }
         Supplier<T> response = request.get();
-        boolean lost = network.isLost(to, from);
+        boolean lost = network.losesResponses(from, to);
         toController.send(() -> eventLoop.execute(() -> {
             if (!closed && !lost) {
                 unanswered.removeIf(each -> each == answer);
@@ -169,12 +169,8 @@ final class SimLink implements BrokerConnection {
         }));
     }
 
-    /**
-     * Breaks the connection.
-     *
-     * @param requestsArrive whether the broker still receives the requests in flight, and only the responses are lost
-     */
-    void breakOff(boolean requestsArrive) {
+    @Override
+    public void breakOff(boolean requestsArrive) {
         if (requestsArrive) {
             toBroker.afterAll(() -> arriving = false);
         } else {
@@ -190,7 +186,8 @@ final class SimLink implements BrokerConnection {
         }
     }
 
-    boolean isClosed() {
+    @Override
+    public boolean isClosed() {
         return closed;
     }
 

@@ -5,7 +5,6 @@ import io.regent.controller.core.event.Event;
 import io.regent.controller.sim.runtime.SimClock;
 import io.regent.controller.sim.runtime.SimProcess;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,21 +26,26 @@ public final class SimNetwork {
      */
     private static final int LATEST_MS = 12_000;
 
-    private static final int LATEST_HEARTBEAT_MS = 1_000;
+    private static final int PACKET_LOST_ONE_IN = 40;
 
     private static final int LOST_ONE_IN = 12;
 
     private final SimClock clock;
     private final SortedMap<Integer, SimNode> nodes = new TreeMap<>();
-    private final Set<Way> lostWays = new HashSet<>();
+    private final List<Cut> cuts = new ArrayList<>();
     private final List<Open> open = new ArrayList<>();
     private final List<ReceivedRequest> received = new ArrayList<>();
     private boolean lossy = true;
 
-    /** What one node sends to another. */
-    private record Way(int from, int to) {}
+    /** A connection that one node has opened to another. */
+    interface Connection {
+        /** @param requestsArrive whether the requests in flight still arrive, and only the responses are lost */
+        void breakOff(boolean requestsArrive);
 
-    private record Open(int from, int to, SimLink link) {}
+        boolean isClosed();
+    }
+
+    private record Open(int from, int to, Connection link) {}
 
     /** A request that has reached a controller, and its response. */
     public record ReceivedRequest(
@@ -71,34 +75,70 @@ public final class SimNetwork {
     void setLossy(boolean yes) {
         lossy = yes;
         if (!yes) {
-            lostWays.clear();
+            cuts.clear();
         }
     }
 
+    void begin(Cut cut) {
+        cuts.add(cut);
+        if (cut.kind() == Cut.Kind.REFUSES) {
+            open.stream().filter(each -> cut.covers(each.from(), each.to()))
+                    .forEach(each -> each.link().breakOff(clock.oneIn(2)));
+        }
+    }
+
+    void end(Cut cut) {
+        cuts.remove(cut);
+    }
+
     void cut(int one, int other) {
-        lostWays.add(new Way(one, other));
-        lostWays.add(new Way(other, one));
+        begin(new Cut(Set.of(one), Set.of(other), Cut.Kind.DROPS_PACKETS, true));
         breakLinks(one, other, clock.oneIn(2));
     }
 
     /** What a node sends to another one is lost. Neither notices at once. */
     void cutOneWay(int from, int to) {
-        lostWays.add(new Way(from, to));
+        begin(new Cut(Set.of(from), Set.of(to), Cut.Kind.DROPS_PACKETS, false));
     }
 
+    /** Ends all cuts that separate these two nodes. */
     void reconnect(int one, int other) {
-        lostWays.remove(new Way(one, other));
-        lostWays.remove(new Way(other, one));
+        cuts.removeIf(cut -> cut.covers(one, other) || cut.covers(other, one));
     }
 
-    /** Whether two nodes get no answers from each other, since what one of them sends is lost at least. */
-    boolean isCut(SimNode one, SimNode other) {
-        return isLost(one, other) || isLost(other, one);
+    /** Whether the client gets no responses from the server. The server's own requests to the client may work. */
+    public boolean isCut(SimNode client, SimNode server) {
+        return losesRequests(client, server) || losesResponses(client, server);
     }
 
-    /** Whether what a node sends to another one is lost. */
-    boolean isLost(SimNode from, SimNode to) {
-        return lostWays.contains(new Way(from.id(), to.id()));
+    boolean losesRequests(SimNode client, SimNode server) {
+        return has(Cut.Kind.DROPS_PACKETS, client, server) || blocksConnections(client, server);
+    }
+
+    boolean losesResponses(SimNode client, SimNode server) {
+        return has(Cut.Kind.DROPS_PACKETS, server, client) || blocksConnections(client, server);
+    }
+
+    private boolean blocksConnections(SimNode client, SimNode server) {
+        return has(Cut.Kind.DROPS_CONNECTIONS, client, server) || refuses(client, server);
+    }
+
+    boolean refuses(SimNode client, SimNode server) {
+        return has(Cut.Kind.REFUSES, client, server);
+    }
+
+    private boolean has(Cut.Kind kind, SimNode source, SimNode target) {
+        for (Cut cut : cuts) {
+            if (cut.kind() == kind && cut.covers(source.id(), target.id())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Decides whether a single packet is lost by chance. */
+    boolean losesPacket() {
+        return lossy && clock.oneIn(PACKET_LOST_ONE_IN);
     }
 
     boolean reaches(SimNode from, int to) {
@@ -106,7 +146,7 @@ public final class SimNetwork {
         return node != null && node.acceptsConnections() && !isCut(from, node);
     }
 
-    void opened(SimNode from, SimNode to, SimLink link) {
+    void opened(SimNode from, SimNode to, Connection link) {
         open.removeIf(each -> each.link().isClosed());
         open.add(new Open(from.id(), to.id(), link));
     }
@@ -120,16 +160,6 @@ public final class SimNetwork {
                 each.link().breakOff(requestsArrive);
             }
         }
-    }
-
-    /** Sends a heartbeat, whose answer may be late or lost. */
-    void heartbeat(SimNode from, int to, Runnable onAnswer) {
-        clock.after(clock.delayMs(), () -> {
-            if (reaches(from, to) && nodes.get(to).responds() && !(lossy && clock.oneIn(LOST_ONE_IN))) {
-                boolean isLate = lossy && clock.oneIn(LOST_ONE_IN);
-                clock.after(isLate ? clock.chance(LATEST_HEARTBEAT_MS) : clock.delayMs(), onAnswer);
-            }
-        });
     }
 
     /**
@@ -161,13 +191,13 @@ public final class SimNetwork {
             SimNode to,
             Event.Request request,
             CompletableFuture<Optional<ControllerResponse>> end) {
-        boolean lost = from.isPresent() && isLost(from.get(), to);
+        boolean lost = from.isPresent() && losesRequests(from.get(), to);
         boolean isServed = from.isPresent() ? to.servesOtherNodes() : to.acceptsConnections();
         if (lost || !isServed || (lossy && clock.oneIn(LOST_ONE_IN))) {
             return;
         }
         SimProcess process = to.process();
-        boolean answerIsLost = (lossy && clock.oneIn(LOST_ONE_IN)) || (from.isPresent() && isLost(to, from.get()));
+        boolean answerIsLost = (lossy && clock.oneIn(LOST_ONE_IN)) || (from.isPresent() && losesResponses(from.get(), to));
         process.after(clock.delayMs(), () -> {
             if (to.process() != process) {
                 return;

@@ -4,7 +4,6 @@ import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.loop.ControllerLoop;
-import io.regent.controller.loop.port.PeerWatch;
 import io.regent.controller.loop.port.Standing;
 import io.regent.controller.loop.state.Candidacy;
 import io.regent.controller.search.BrokerRules;
@@ -42,6 +41,7 @@ public final class SimNode {
 
     private static final int MAX_IN_FLIGHT = 4;
     private static final long RETRY_MS = 1_000;
+    private static final int LONGEST_START_MS = 1_000;
 
     /** How long a broker that stops waits at most until ZooKeeper has confirmed that its registration is gone. */
     private static final long WITHDRAWAL_MS = 2_000;
@@ -93,6 +93,14 @@ public final class SimNode {
     private boolean isCopy;
 
     private int boots;
+
+    /** Whether the machine neither closes nor refuses connections, until the next start. */
+    private boolean isHostDown;
+
+    private long startedMs;
+
+    /** Until when the process is too busy with its start to respond to heartbeats, even if it has registered. */
+    private long busyUntilMs;
 
     SimNode(SimWorld world, int id, boolean speaksOldest, SimRole role) {
         this.world = world;
@@ -239,7 +247,7 @@ public final class SimNode {
         return process != null && !process.isDead();
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return process != null && process.isRunning();
     }
 
@@ -248,6 +256,9 @@ public final class SimNode {
             markGone();
         }
         stopping = false;
+        isHostDown = false;
+        startedMs = world.clock().nowMs();
+        busyUntilMs = startedMs + world.clock().chance(LONGEST_START_MS);
         standing = Standing.UNKNOWN;
         mistake = world.misconfiguration().inFileOf(this);
         process = new SimProcess(world.clock());
@@ -500,6 +511,20 @@ public final class SimNode {
      */
     private void mayReboot() {
         boots += world.clock().chance(2);
+        isHostDown = world.clock().oneIn(2);
+    }
+
+    boolean isBusyStarting() {
+        return world.clock().nowMs() < busyUntilMs;
+    }
+
+    boolean isHostDown() {
+        return isHostDown;
+    }
+
+    /** When the last process started. */
+    public long startedMs() {
+        return startedMs;
     }
 
     /** Kills the process. */
@@ -544,18 +569,5 @@ public final class SimNode {
                 kill();
             });
         });
-    }
-
-    /**
-     * The failure detector of this node reports another one dead. Returns the broker epoch that it reported, if it
-     * knows one.
-     */
-    Optional<Long> suspect(int other) {
-        return isUp() ? simController.flatMap(mine -> mine.suspect(other)) : Optional.empty();
-    }
-
-    /** The failure detector of this node reports this, as soon as the node runs. */
-    void report(PeerWatch.Report sighting) {
-        simController.ifPresent(mine -> mine.report(sighting));
     }
 }

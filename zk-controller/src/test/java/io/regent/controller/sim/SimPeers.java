@@ -1,96 +1,86 @@
 package io.regent.controller.sim;
 
+import com.google.common.collect.Sets;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.EventLoop;
+import io.regent.common.net.Route;
+import io.regent.controller.detect.SocketPeerWatch;
+import io.regent.controller.link.transport.Connector;
 import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.sim.runtime.SimProcess;
+import io.regent.controller.sim.runtime.SimEventLoop;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Endpoint;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** The failure detector of one process. It calls the roll itself, and the simulation decides its other reports. */
+/** The real failure detector of one process, over simulated sockets. The checks learn here what it hears and reports. */
 public final class SimPeers implements PeerWatch {
-
-    /** After this time without an answer to the roll call, the next heartbeat is sent. */
-    private static final long REPEAT_MS = 500;
-
     private final SimWorld world;
     private final SimNode node;
-    private final SimProcess process;
-    private final Map<Integer, Long> watched = new TreeMap<>();
+    private final SocketPeerWatch detector;
+    private Set<Integer> watched = Set.of();
 
-    /** For each node, the last answer that was reported. */
-    private final Map<Integer, Answered> answers = new HashMap<>();
-
-    /** For each node, when the latest heartbeat was sent whose answer has arrived. */
+    /** For each other node, when the latest heartbeat was sent whose response has arrived. */
     private final Map<Integer, Long> aliveMs = new HashMap<>();
 
-    private Consumer<Report> listener = sighting -> {};
-    private long rollCall;
+    /** When this node last had at most one peer. */
+    private long pairedUntilMs = Long.MAX_VALUE;
 
     SimPeers(SimWorld world, SimNode node) {
         this.world = world;
         this.node = node;
-        this.process = node.process();
+        this.detector = new SocketPeerWatch(
+                node.id(), new SimConnector(), world.timeouts(), new SimEventLoop(node.process(), world::failed));
+    }
+
+    private final class SimConnector extends Connector {
+        SimConnector() {
+            super("PLAINTEXT");
+        }
+
+        @Override
+        public ChannelFuture reconnect(EventLoop loop, int brokerId, Endpoint endpoint, Optional<Route> earlier,
+                long timeoutMs, ChannelHandler handler, Option<?>... options) {
+            SimNode to = world.network().at(endpoint.port());
+            return new SimSocket(world.network(), node, to, sentMs -> aliveMs.merge(brokerId, sentMs, Math::max))
+                    .connect(timeoutMs, handler);
+        }
     }
 
     @Override
-    public boolean reportsSilence() {
-        return world.reportsSilence();
+    public void start(Consumer<Report> listener) {
+        detector.start(report -> {
+            note(report);
+            listener.accept(report);
+        });
     }
 
-    @Override
-    public ConnectionState connectionState(int brokerId) {
-        boolean isReached = world.network().reaches(node, brokerId)
-                && (!reportsSilence() || world.nodes().get(brokerId).responds());
-        return isReached ? ConnectionState.CONNECTED : ConnectionState.FAILED;
-    }
-
-    @Override
-    public void start(Consumer<Report> newListener) {
-        listener = newListener;
+    private void note(Report report) {
+        if (report instanceof Dead dead) {
+            world.trace().add("node " + node.id() + " finds node " + dead.brokerId() + " dead");
+            world.brokerSafetyChecks().reportedDead(dead.brokerEpoch());
+            world.suspicions().reported(this, dead);
+            if (dead.sign() == Sign.MISSED_HEARTBEATS) {
+                world.counters().hungWasFound();
+            }
+        } else if (report instanceof Revived revived) {
+            world.suspicions().revoked(this, revived.brokerId());
+        }
     }
 
     @Override
     public void watch(Collection<BrokerRegistration> peers) {
-        Map<Integer, Long> before = Map.copyOf(watched);
-        watched.clear();
-        peers.forEach(peer -> watched.put(peer.id(), peer.epoch()));
-        before.keySet().stream()
-                .filter(id -> !watched.containsKey(id))
-                .forEach(id -> world.suspicions().revoked(this, id));
-        watched.forEach((id, epoch) -> {
-            if (rollCall > 0 && !epoch.equals(before.get(id))) {
-                call(new Answered(id, epoch, rollCall));
-            }
-        });
-    }
-
-    @Override
-    public void callRoll(long number) {
-        rollCall = number;
-        watched.forEach((id, epoch) -> call(new Answered(id, epoch, number)));
-    }
-
-    /** Sends heartbeats until the answer arrives. That may be after a later roll call, or its sender's death. */
-    private void call(Answered awaited) {
-        int id = awaited.brokerId();
-        boolean isCurrent = awaited.number() == rollCall && watchedEpoch(id).equals(Optional.of(awaited.brokerEpoch()));
-        if (id == node.id() || !isCurrent || awaited.equals(answers.get(id))) {
-            return;
-        }
-        long sentMs = world.clock().nowMs();
-        world.network().heartbeat(node, id, () -> process.run(() -> answered(awaited, sentMs)));
-        process.after(REPEAT_MS, () -> call(awaited));
-    }
-
-    private void answered(Answered answer, long sentMs) {
-        aliveMs.merge(answer.brokerId(), sentMs, Math::max);
-        if (!answer.equals(answers.put(answer.brokerId(), answer))) {
-            report(answer);
-        }
+        Set<Integer> before = watched;
+        watched = peers.stream().map(BrokerRegistration::id).filter(id -> id != node.id()).collect(Collectors.toSet());
+        Sets.difference(before, watched).forEach(id -> world.suspicions().revoked(this, id));
+        pairedUntilMs = watched.size() <= 1 ? Long.MAX_VALUE : Math.min(pairedUntilMs, world.clock().nowMs());
+        detector.watch(peers);
     }
 
     /** Whether the node is this one, or has answered a heartbeat that was sent at this time or later. */
@@ -98,20 +88,39 @@ public final class SimPeers implements PeerWatch {
         return nodeId == node.id() || aliveMs.getOrDefault(nodeId, Long.MIN_VALUE) >= sinceMs;
     }
 
-    /** The broker epochs of the watched nodes, by id. */
-    Map<Integer, Long> watched() {
-        return watched;
-    }
-
-    /** The broker epoch of this node that is watched, if any. */
-    Optional<Long> watchedEpoch(int nodeId) {
-        return Optional.ofNullable(watched.get(nodeId));
-    }
-
-    void report(Report sighting) {
-        listener.accept(sighting);
+    /** Whether another node has answered since then, or the operator lets this node decide alone on its only peer. */
+    boolean isConfirmedSince(long sinceMs) {
+        return aliveMs.values().stream().anyMatch(sentMs -> sentMs >= sinceMs)
+                || (world.timeouts().hangMs() > 0 && pairedUntilMs >= sinceMs);
     }
 
     @Override
-    public void close() {}
+    public void callRoll(long number) {
+        detector.callRoll(number);
+    }
+
+    @Override
+    public boolean reportsSilence() {
+        return detector.reportsSilence();
+    }
+
+    @Override
+    public ConnectionState connectionState(int brokerId) {
+        return detector.connectionState(brokerId);
+    }
+
+    @Override
+    public boolean isSuspect(int brokerId) {
+        return detector.isSuspect(brokerId);
+    }
+
+    @Override
+    public boolean hasSuspects() {
+        return detector.hasSuspects();
+    }
+
+    @Override
+    public void close() {
+        detector.close();
+    }
 }

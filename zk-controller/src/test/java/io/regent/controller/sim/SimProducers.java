@@ -15,6 +15,7 @@ final class SimProducers {
     private final SimCounters counters;
     private final Map<PartitionId, Integer> unacknowledged = new HashMap<>();
 
+    private final Map<PartitionId, Long> acknowledgedMs = new HashMap<>();
     private int records;
     private long idleUntilMs;
 
@@ -44,6 +45,15 @@ final class SimProducers {
 
     /** The leader acknowledges all records of its log with acks=all, a repeated one as a duplicate. */
     void acknowledged(PartitionId partition, SimBroker.Replica led) {
-        unacknowledged.computeIfPresent(partition, (same, record) -> led.log.contains(record) ? null : record);
+        Integer awaited = unacknowledged.get(partition);
+        if (awaited != null && led.log.contains(awaited)) {
+            unacknowledged.remove(partition);
+            acknowledgedMs.put(partition, clock.nowMs());
+        }
+    }
+
+    /** When a write with acks=all last succeeded. */
+    long acknowledgedMs(PartitionId partition) {
+        return acknowledgedMs.getOrDefault(partition, 0L);
     }
 }

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.detect.HeartbeatTimeouts;
 import io.regent.controller.loop.state.Candidacy;
 import io.regent.controller.search.BrokerRules;
 import io.regent.controller.sim.check.BrokerSafetyChecks;
@@ -68,13 +69,12 @@ public final class SimWorld implements AutoCloseable {
     private final Suspicions suspicions;
     private final int minIsr;
     private final SimCounters counters = new SimCounters(this);
-    private final SimHeartbeats heartbeats;
     private final OpenRequests openRequests = new OpenRequests(this);
     private final StoredPlan storedPlan = new StoredPlan(this);
     private final ThrottleChecks throttleChecks = new ThrottleChecks(this);
     private final MoveChecks moveChecks;
     private final boolean uncleanAllowed;
-    private final long silenceTimeoutMs;
+    private final HeartbeatTimeouts timeouts;
     private final SortedMap<Integer, SimNode> nodes = new TreeMap<>();
 
     private final SimProducers producers;
@@ -114,7 +114,8 @@ public final class SimWorld implements AutoCloseable {
         this.clock = new SimClock(seed);
         this.trace = SimTrace.begin(clock, traced);
         this.uncleanAllowed = clock.oneIn(6);
-        this.silenceTimeoutMs = clock.oneIn(4) ? 0 : SHORTEST_SILENCE_MS + clock.chance(LONGEST_SILENCE_MS);
+        long silenceMs = clock.oneIn(4) ? 0 : randomTimeoutMs();
+        this.timeouts = new HeartbeatTimeouts(clock.oneIn(3) ? randomTimeoutMs() : 0, silenceMs);
         this.safetyChecks = new SafetyChecks(this::violate);
         this.minIsr = clock.oneIn(3) ? 1 : 2;
         Mixture mixture = Mixture.values()[clock.chance(Mixture.values().length)];
@@ -143,7 +144,10 @@ public final class SimWorld implements AutoCloseable {
         zooKeeper.observe(storedPlan::agreed);
         makeRoots();
         addNodes(3 + clock.chance(3), mixture);
-        this.heartbeats = new SimHeartbeats(this);
+    }
+
+    private long randomTimeoutMs() {
+        return SHORTEST_SILENCE_MS + clock.chance(LONGEST_SILENCE_MS);
     }
 
     private void addNodes(int brokers, Mixture mixture) {
@@ -161,7 +165,7 @@ public final class SimWorld implements AutoCloseable {
             add(brokers + i, new SimRole(SimRole.Kind.CONTROLLER, candidacy(!hasKafkaController || somePreferred)));
         }
         trace.add("the nodes are " + Maps.transformValues(nodes, SimNode::role) + ", with the rules of " + kafkaRules
-                + ", min.insync.replicas=" + minIsr + " and unclean.leader.election.enable=" + uncleanAllowed);
+                + ", " + timeouts + ", min.insync.replicas=" + minIsr + " and unclean.leader.election.enable=" + uncleanAllowed);
     }
 
     private Candidacy candidacy(boolean somePreferred) {
@@ -215,11 +219,11 @@ public final class SimWorld implements AutoCloseable {
 
     /** Whether nodes report others that do not answer them. */
     boolean reportsSilence() {
-        return silenceTimeoutMs > 0;
+        return timeouts.silenceMs() > 0;
     }
 
-    long silenceTimeoutMs() {
-        return silenceTimeoutMs;
+    HeartbeatTimeouts timeouts() {
+        return timeouts;
     }
 
     public SimTrace trace() {
@@ -285,10 +289,6 @@ public final class SimWorld implements AutoCloseable {
 
     public SimCounters counters() {
         return counters;
-    }
-
-    SimHeartbeats heartbeats() {
-        return heartbeats;
     }
 
     boolean isUncleanAllowed() {
@@ -413,7 +413,7 @@ public final class SimWorld implements AutoCloseable {
      */
     boolean fetch(SimNode leader, int follower, PartitionId partition, SimBroker.Replica led) {
         SimNode node = nodes.get(follower);
-        if (node == null || !node.isRunning() || network.isCut(leader, node) || !leader.servesOtherNodes()) {
+        if (node == null || !node.isRunning() || network.isCut(node, leader) || !leader.servesOtherNodes()) {
             return false;
         }
         SimBroker.Replica following = node.broker().replicas().get(partition);
@@ -425,6 +425,7 @@ public final class SimWorld implements AutoCloseable {
                 && (!moveChecks.isCopying(partition, follower) || clock.oneIn(FETCHES_PER_COPY));
         if (follows) {
             following.log.follow(led.log);
+            following.hasCaughtUp = true;
         }
         return follows;
     }
@@ -439,7 +440,7 @@ public final class SimWorld implements AutoCloseable {
         brokerSafetyChecks.acceptedWrite(leader.id(), partition, leader.knowsOfSuspicion(partition, led));
     }
 
-    private boolean canNotify(SimNode active, SimNode broker) {
+    public boolean canNotify(SimNode active, SimNode broker) {
         return broker.isRegistered()
                 && !broker.ignoresControllers()
                 && broker.servesOtherNodes()
@@ -519,18 +520,6 @@ public final class SimWorld implements AutoCloseable {
         return nodes.values().stream()
                 .filter(node -> node.isUp() && node.hasSession(session))
                 .findFirst();
-    }
-
-    /** Half of the deaths are noticed by closed connections. */
-    void noticeDeath(SimNode node) {
-        if (clock.oneIn(2)) {
-            nodes.values()
-                    .forEach(other -> clock.after(20 + clock.chance(100), () -> {
-                        if (!node.isUp()) {
-                            other.suspect(node.id());
-                        }
-                    }));
-        }
     }
 
     /** The active controller, if it is Regent's and is running. */

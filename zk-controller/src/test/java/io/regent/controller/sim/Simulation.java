@@ -2,6 +2,7 @@ package io.regent.controller.sim;
 
 import com.google.common.collect.Multiset;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Runs the simulation of one seed until its cluster has recovered, and returns the result. Each call uses its own
@@ -11,6 +12,8 @@ final class Simulation {
 
     /** How many random events one simulation has. */
     static final int EVENTS = Integer.getInteger("sim.happenings", 150);
+
+    private static final int SLOW_FAULTS = 5;
 
     /**
      * The result of a seed.
@@ -41,11 +44,8 @@ final class Simulation {
 
     private Simulation() {}
 
-    static Result run(long seed, boolean traced) {
-        try (SimWorld world = new SimWorld(seed, traced)) {
-            String violation = "";
-            try {
-
+    /** Random events, and then the trials. */
+    static void randomEvents(SimWorld world) {
                 world.pass(3_000);
                 if (!world.hasFixedTopics() && world.clock().oneIn(2)) {
                     world.setHealingEnabled(true);
@@ -65,6 +65,24 @@ final class Simulation {
                 if (!world.hasKafkaController()) {
                     new LastingLosses(world, mischief.operators()).run();
                 }
+    }
+
+    /** One lasting cut, and then a few faults. Among many faults, too few witnesses are left for most verdicts. */
+    static void lastingCut(SimWorld world) {
+        new LastingCut(world).run();
+        RandomEvents mischief = new RandomEvents(world);
+        for (int i = 0; i < SLOW_FAULTS; i++) {
+            mischief.failSlowly();
+        }
+        world.heal();
+    }
+
+    static Result run(Consumer<SimWorld> history, long seed, boolean traced) {
+        try (SimWorld world = new SimWorld(seed, traced)) {
+            String violation = "";
+            try {
+
+                history.accept(world);
             } catch (SimWorld.Violation e) {
                 violation = e.getMessage();
             }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,6 +36,10 @@ class SimulationTest {
     /** As many as two cores run in a quarter of a minute, so that a build runs them all, also on a busy machine. */
     private static final int SEEDS = 40;
 
+    /** A history with one cut is much shorter. */
+    private static final int SEEDS_OF_CUTS = 100;
+
+    private static final long FIRST_SEED = Long.getLong("sim.seed", 1);
     private static final int TRACE_TAIL = 60;
 
     private static AutoCloseable quiet;
@@ -51,27 +56,20 @@ class SimulationTest {
 
     @Test
     void noSeedViolatesASafetyCheck() throws Exception {
-        long first = Long.getLong("sim.seed", 1);
-        int count = Integer.getInteger("sim.seeds", System.getProperty("sim.seed") == null ? SEEDS : 1);
-        List<Simulation.Result> results = runAll(first, count);
+        int count = seeds(SEEDS);
+        List<Simulation.Result> results = runAll(Simulation::randomEvents, count);
         long events = results.stream().mapToLong(Simulation.Result::events).sum();
         SimCounters.Counts counts = results.stream()
                 .map(Simulation.Result::counts)
                 .reduce(SimCounters.Counts.NONE, SimCounters.Counts::plus);
-        LOG.warn("Simulated {} seeds from {} on, {} events: {}", count, first, events, counts);
+        LOG.warn("Simulated {} seeds from {} on, {} events: {}", count, FIRST_SEED, events, counts);
         Multiset<PlanEvent> planEvents = EnumMultiset.create(PlanEvent.class);
         results.forEach(result -> planEvents.addAll(result.planEvents()));
         LOG.warn("Plans and marks: {}", planEvents);
         Multiset<Situation> situations = EnumMultiset.create(Situation.class);
         results.forEach(result -> situations.addAll(result.situations()));
         LOG.warn("Other situations: {}", situations);
-        List<Simulation.Result> failed =
-                results.stream().filter(result -> !result.isWell()).toList();
-        if (!failed.isEmpty()) {
-            String all = failed.stream().map(Simulation.Result::violation).collect(Collectors.joining("\n"));
-            throw new AssertionError(failed.size() + " of " + count + " seeds fail:\n" + all + "\n\n"
-                    + explained(failed.get(0).seed()));
-        }
+        assertAllAreWell(Simulation::randomEvents, results);
         assertThat(results).hasSize(count);
         if (count >= SEEDS) {
             // The seeds must reach these rare situations.
@@ -82,14 +80,32 @@ class SimulationTest {
         }
     }
 
-    private static List<Simulation.Result> runAll(long first, int count) throws Exception {
+    @Test
+    void noCutStopsAPartitionWhoseMembersReachEachOther() throws Exception {
+        assertAllAreWell(Simulation::lastingCut, runAll(Simulation::lastingCut, seeds(SEEDS_OF_CUTS)));
+    }
+
+    private static int seeds(int byDefault) {
+        return Integer.getInteger("sim.seeds", System.getProperty("sim.seed") == null ? byDefault : 1);
+    }
+
+    private static void assertAllAreWell(Consumer<SimWorld> history, List<Simulation.Result> results) throws IOException {
+        List<Simulation.Result> failed = results.stream().filter(result -> !result.isWell()).toList();
+        if (!failed.isEmpty()) {
+            String all = failed.stream().map(Simulation.Result::violation).collect(Collectors.joining("\n"));
+            throw new AssertionError(failed.size() + " of " + results.size() + " seeds fail:\n" + all + "\n\n"
+                    + explained(history, failed.getFirst().seed()));
+        }
+    }
+
+    private static List<Simulation.Result> runAll(Consumer<SimWorld> history, int count) throws Exception {
         ExecutorService threads =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
         try {
             List<Future<Simulation.Result>> running = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                long seed = first + i;
-                running.add(threads.submit(() -> Simulation.run(seed, false)));
+                long seed = FIRST_SEED + i;
+                running.add(threads.submit(() -> Simulation.run(history, seed, false)));
             }
             List<Simulation.Result> results = new ArrayList<>();
             for (Future<Simulation.Result> each : running) {
@@ -101,10 +117,10 @@ class SimulationTest {
         }
     }
 
-    private static String explained(long seed) throws IOException {
+    private static String explained(Consumer<SimWorld> history, long seed) throws IOException {
         Simulation.Result result;
         try (AutoCloseable all = SimTrace.quiet(true)) {
-            result = Simulation.run(seed, true);
+            result = Simulation.run(history, seed, true);
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
@@ -118,8 +134,8 @@ class SimulationTest {
 
     @Test
     void theSameSeedGivesTheSameHistory() {
-        Simulation.Result once = Simulation.run(7, true);
-        Simulation.Result again = Simulation.run(7, true);
+        Simulation.Result once = Simulation.run(Simulation::randomEvents, 7, true);
+        Simulation.Result again = Simulation.run(Simulation::randomEvents, 7, true);
         assertThat(again.trace()).isEqualTo(once.trace());
         assertThat(again).isEqualTo(once);
     }

@@ -97,6 +97,11 @@ public final class Suspicions {
         return groundsOf(controller, suspect).anyMatch(ground -> ground.provesDeath);
     }
 
+    /** Whether only this node's own detector suspects the other node, and no node has answered it since. */
+    public boolean isUnconfirmed(SimController controller, int suspect) {
+        return groundsOf(controller, suspect).noneMatch(ground -> ground.source instanceof Znode || controller.peers().isConfirmedSince(ground.fromMs));
+    }
+
     private Stream<Ground> groundsOf(SimController controller, int suspect) {
         Source own = new Detector(controller.peers());
         return grounds.stream()

@@ -27,8 +27,9 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /**
  * Opens every connection from the controller and the failure detector to a broker: chooses the endpoint, resolves its
  * name, connects, and adds the {@link Handshake}. Callers bring their own event loops. Any thread; it never blocks.
+ * A simulation replaces the sockets by overriding {@link #reconnect}.
  */
-public final class Connector {
+public class Connector {
 
     /** A socket option that differs from the system's default. */
     public record Option<T>(ChannelOption<T> key, T value) {

@@ -67,6 +67,7 @@ public final class Convergence {
         world.nodes().values().stream()
                 .filter(node -> live.contains(node.id()) && canBeWell(node))
                 .forEach(node -> metadata(node, live));
+        unfinished.addAll(MetadataViews.differences(world));
         world.network().received().stream()
                 .filter(request ->
                         !request.process().isDead() && !request.answer().isDone())

@@ -1,5 +1,6 @@
 package io.regent.controller.sim.check;
 
+import io.regent.controller.sim.SimBroker;
 import io.regent.controller.sim.SimController;
 import io.regent.controller.sim.SimLog;
 import io.regent.controller.sim.SimNode;
@@ -36,6 +37,7 @@ public final class ElectionChecks {
     /** Each log as it was when its end was last queried. Its broker may have crashed before the election is written. */
     private final Map<Replica, SimLog> queriedLogs = new HashMap<>();
 
+    private final Map<PartitionId, Long> queriedMs = new HashMap<>();
     private KnownBrokers handled = KnownBrokers.NONE;
     /** How many terms had begun when {@link #handled} was written. */
     private int handledAfterTerms;
@@ -53,6 +55,7 @@ public final class ElectionChecks {
 
     public void queried(PartitionId partition, int broker, SimLog log) {
         queriedLogs.put(new Replica(partition, broker), log.copy());
+        queriedMs.put(partition, world.clock().nowMs());
     }
 
     public void uncleanElectionsWereRequested() {
@@ -89,6 +92,9 @@ public final class ElectionChecks {
         // A replica that a reassignment has removed stays in the znode until its broker has stopped it.
         Replicas target = znodes.assignment(write.partition()).target();
         Replicas assigned = target.containsAll(after.isr()) ? isr.filter(target::contains) : isr;
+        if (!write.before().hasLeader() && after.hasLeader() && skipsComparison(write)) {
+            return Optional.of("crashed broker " + after.leader() + " leads with a shorter log, without a comparison or a wait");
+        }
         Replicas survivors = assigned.filter(id -> !hasFailed(write, id));
         if (!isr.containsAll(after.isr())) {
             return after.isr().equals(Replicas.of(after.leader()))
@@ -105,6 +111,29 @@ public final class ElectionChecks {
                 .mapToObj(id -> objectionToVerdict(write, id))
                 .flatMap(Optional::stream)
                 .findFirst();
+    }
+
+    /** Rules 4 and 5: whether a crashed broker is elected at once and without any query, although another replica has more. */
+    private boolean skipsComparison(Write write) {
+        SimNode leader = world.nodes().get(write.after().leader());
+        SimBroker.Replica replica = leader.broker().replicas().get(write.partition());
+        long nowMs = world.clock().nowMs();
+        boolean isKnownAsCrashed = !leader.role().isKafka()
+                && leader.isRunning()
+                && leader.hadCrashTagSince(nowMs)
+                && replica != null
+                && !replica.hasCaughtUp;
+        return isKnownAsCrashed
+                && !isUncleanRequested(write)
+                && nowMs - leader.startedMs() < SimController.RECOVERY_TIMEOUT_MS
+                && queriedMs.getOrDefault(write.partition(), Long.MIN_VALUE) < leader.startedMs()
+                && znodes.assignment(write.partition()).replicas().toList().stream()
+                        .flatMap(id -> world.nodes().get(id).usableLog(write.partition()).stream())
+                        .anyMatch(log -> log.hasMoreThan(replica.log));
+    }
+
+    private boolean isUncleanRequested(Write write) {
+        return uncleanRequestedMs >= write.by().informedUntilMs() - SimController.UNSEEN_MS;
     }
 
     /** Whether Kafka's rule takes this member out of the ISR, as far as the controller can know. */
@@ -134,6 +163,9 @@ public final class ElectionChecks {
         if (verdictMs.isEmpty()) {
             return Optional.of("broker " + removed + " leaves the ISR without a failure or a verdict");
         }
+        if (world.suspicions().isUnconfirmed(write.by(), removed)) {
+            return Optional.of("broker " + removed + " leaves the ISR although no other node has answered since");
+        }
         boolean isDead = world.suspicions().isDeathProven(write.by(), removed);
         Replicas answered =
                 write.after().isr().filter(id -> write.by().peers().hasAnsweredSince(id, verdictMs.getAsLong()));
@@ -147,7 +179,7 @@ public final class ElectionChecks {
 
     private Optional<String> objectionToOutsider(Write write, Replicas survivors) {
         // A requested election may wait for logs, and does not wait for the sessions of suspected members.
-        boolean isRequested = uncleanRequestedMs >= write.by().informedUntilMs() - SimController.UNSEEN_MS;
+        boolean isRequested = isUncleanRequested(write);
         if (survivors.stream().anyMatch(id -> !isRequested || !isSuspected(write, id))) {
             return Optional.of("a replica outside the ISR leads while the sessions of " + survivors + " last");
         }

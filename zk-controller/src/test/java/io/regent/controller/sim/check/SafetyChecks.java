@@ -78,7 +78,7 @@ public final class SafetyChecks {
     private record Version(TopicId topic, int partition, int partitionEpoch) {}
 
     /** One state of a partition has replaced another. */
-    record Transition(PartitionId partition, PartitionState before, PartitionState after) {}
+    public record Transition(PartitionId partition, PartitionState before, PartitionState after) {}
 
     public SafetyChecks(Consumer<String> onViolation) {
         this.onViolation = onViolation;
@@ -402,7 +402,7 @@ public final class SafetyChecks {
     }
 
     /** The states before and after a change by a controller or a leader, if it has overwritten a state. */
-    Optional<Transition> transition(SimTree.Change change) {
+    public Optional<Transition> transition(SimTree.Change change) {
         return stateAt(change.path())
                 .filter(partition -> change.isOfData())
                 .map(partition -> new Transition(

@@ -56,6 +56,7 @@ public final class SocketPeerWatch implements PeerWatch {
     private volatile boolean onlyMeasures;
 
     private long measuredMs;
+    private long withholdsUntilMs = Long.MIN_VALUE;
 
     private Silence reportedSilence = Silence.NONE;
 
@@ -272,7 +273,11 @@ public final class SocketPeerWatch implements PeerWatch {
                 (peer.isMissing(nowMs) ? missing : responding).add(id);
             }
         });
-        Silence now = reportedSilence.next(silent, missing, responding);
+        if (!Silence.outnumbers(responding, missing)) {
+            // After a cut the peers respond one by one. Each gets a timeout to be tried again, and one to respond.
+            withholdsUntilMs = nowMs + 2 * timeouts.silenceMs();
+        }
+        Silence now = reportedSilence.next(silent, nowMs > withholdsUntilMs);
         if (!now.equals(reportedSilence)) {
             reportedSilence = now;
             listener.accept(now);

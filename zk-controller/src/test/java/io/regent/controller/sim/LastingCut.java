@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -73,7 +74,18 @@ final class LastingCut {
             smaller.forEach(id -> node(id).kill());
         }
         watch();
+        end();
+    }
+
+    /** Connections recover one by one, and a node that has withheld its reports must not release them meanwhile. */
+    private void end() {
+        long endMs = clock.nowMs();
         world.heal();
+        for (SimNode node : world.nodes().values()) {
+            if (node.regentController().filter(own -> own.peers().addedSilentMs() > endMs).isPresent()) {
+                world.check("node " + node.id() + " reports a healthy node as silent after the end of " + cut);
+            }
+        }
     }
 
     /** Some partitions lie on one side of the cut, and others anywhere. */
@@ -121,7 +133,8 @@ final class LastingCut {
         PartitionState first = before.get(partition);
         PartitionState now = world.safetyChecks().states().get(partition);
         Replicas survivors = first.isr().filter(id -> node(id).isUp());
-        boolean isPromised = canServe(partition, first.leader(), survivors) || canServe(partition, now.leader(), now.isr());
+        boolean isPromised = canServe(partition, first.leader(), survivors) || canServe(partition, now.leader(), maximalIsr(partition, now));
+        if (isPromised && missesLeaderEpoch(partition, now) && clock.nowMs()-startMs==WATCH_MS && clock.nowMs()-world.producers().acknowledgedMs(partition)>10000) System.out.println("EXC "+cut+" by "+deciders.get(partition).id()+" ctl "+world.controllerNode().map(SimNode::id)+first.isr()+" -> "+now.leader()+now.isr()+world.timeouts()+world.minIsr());
         if (!isPromised || missesLeaderEpoch(partition, now)) {
             excusedMs.put(partition, clock.nowMs());
         }
@@ -129,6 +142,15 @@ final class LastingCut {
         if (clock.nowMs() - sinceMs > OUTAGE_MS) {
             world.check(partition + " takes no writes with " + cut + " and the controller " + world.controllerNode().map(SimNode::id) + ": leader " + first.leader() + " of " + first.isr() + " before, and leader " + now.leader() + " of " + now.isr() + " now");
         }
+    }
+
+    /** As in Kafka, a leader waits for a member that it adds or removes until a controller has responded. */
+    private Replicas maximalIsr(PartitionId partition, PartitionState now) {
+        return Optional.ofNullable(node(now.leader()))
+                .map(leader -> leader.broker().replicas().get(partition))
+                .filter(led -> !led.requestedIsr.isEmpty() && led.leaderEpoch == now.leaderEpoch())
+                .map(led -> now.isr().union(led.isr).union(led.requestedIsr))
+                .orElse(now.isr());
     }
 
     private boolean canServe(PartitionId partition, int leader, Replicas members) {

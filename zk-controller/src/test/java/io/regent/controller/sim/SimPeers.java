@@ -29,6 +29,9 @@ public final class SimPeers implements PeerWatch {
     /** For each other node, when the latest heartbeat was sent whose response has arrived. */
     private final Map<Integer, Long> aliveMs = new HashMap<>();
 
+    private Set<Integer> silent = Set.of();
+    private long addedSilentMs = Long.MIN_VALUE;
+
     /** When this node last had at most one peer. */
     private long pairedUntilMs = Long.MAX_VALUE;
 
@@ -69,6 +72,10 @@ public final class SimPeers implements PeerWatch {
             if (dead.sign() == Sign.MISSED_HEARTBEATS) {
                 world.counters().hungWasFound();
             }
+        } else if (report instanceof Silence silence) {
+            Set<Integer> before = silent;
+            silent = silence.nodes().stream().map(Silent::brokerId).collect(Collectors.toSet());
+            addedSilentMs = before.containsAll(silent) ? addedSilentMs : world.clock().nowMs();
         } else if (report instanceof Revived revived) {
             world.suspicions().revoked(this, revived.brokerId());
         }
@@ -81,6 +88,11 @@ public final class SimPeers implements PeerWatch {
         Sets.difference(before, watched).forEach(id -> world.suspicions().revoked(this, id));
         pairedUntilMs = watched.size() <= 1 ? Long.MAX_VALUE : Math.min(pairedUntilMs, world.clock().nowMs());
         detector.watch(peers);
+    }
+
+    /** When the detector last added a node to its report of silence. */
+    long addedSilentMs() {
+        return addedSilentMs;
     }
 
     /** Whether the node is this one, or has answered a heartbeat that was sent at this time or later. */
@@ -97,6 +109,11 @@ public final class SimPeers implements PeerWatch {
     @Override
     public void callRoll(long number) {
         detector.callRoll(number);
+    }
+
+    @Override
+    public boolean decidesAlone() {
+        return detector.decidesAlone();
     }
 
     @Override

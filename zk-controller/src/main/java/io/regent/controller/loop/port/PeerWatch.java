@@ -78,16 +78,12 @@ public interface PeerWatch extends AutoCloseable {
         }
 
         /**
-         * Returns the next report. A node on the smaller side of a network partition adds no report, since its own
-         * network may have failed. It withdraws a report only when the reported node responds.
+         * Returns the next report. A report is withdrawn only when the reported node responds.
          *
-         * @param silent the nodes that are silent now
-         * @param missing the nodes that do not respond, also those that are not silent yet. Nodes that vanish together
-         *     become silent one after another
-         * @param responding the other nodes, including this one
+         * @param mayAdd false on the smaller side of a network partition, whose own network may have failed
          */
-        public Silence next(Set<Silent> silent, Set<Integer> missing, Set<Integer> responding) {
-            if (outnumbers(responding, missing)) {
+        public Silence next(Set<Silent> silent, boolean mayAdd) {
+            if (mayAdd) {
                 return new Silence(silent);
             }
             Set<Integer> stillSilent = silent.stream().map(Silent::brokerId).collect(Collectors.toSet());

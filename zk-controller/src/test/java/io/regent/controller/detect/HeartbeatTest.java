@@ -356,7 +356,8 @@ class HeartbeatTest {
                         () -> {
                             var unused = watch.meter().take();
                             Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
-                            return TimeUnit.NANOSECONDS.toMillis(Ticker.systemTicker().nanoTime());
+                            return TimeUnit.NANOSECONDS.toMillis(
+                                    Ticker.systemTicker().nanoTime());
                         },
                         watch::executeOnNetworkThread)
                 .get(PATIENCE_MS, TimeUnit.MILLISECONDS);
@@ -367,7 +368,9 @@ class HeartbeatTest {
                         () -> watch.meter().take().peers().getOrDefault(2, new SilenceDay.Peer(0, 0)),
                         peer -> peer.longestMs() > 2_300);
 
-        assertThat(measured.longestMs()).isLessThanOrEqualTo(TimeUnit.NANOSECONDS.toMillis(Ticker.systemTicker().nanoTime()) - resumedMs);
+        assertThat(measured.longestMs())
+                .isLessThanOrEqualTo(
+                        TimeUnit.NANOSECONDS.toMillis(Ticker.systemTicker().nanoTime()) - resumedMs);
         assertThat(reports).isEmpty();
     }
 

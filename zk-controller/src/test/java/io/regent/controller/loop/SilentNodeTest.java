@@ -73,13 +73,16 @@ class SilentNodeTest extends PeerFixture {
     @Test
     void aNodeThatMissesMostOthersAddsNoReportAndWithdrawsOnlyAfterAResponse() {
         Set<PeerWatch.Silent> first = Set.of(registration(3));
-        PeerWatch.Silence before = PeerWatch.Silence.NONE.next(first, PeerWatch.Silence.outnumbers(Set.of(1, 2, 5), Set.of(3, 4)));
+        PeerWatch.Silence before =
+                PeerWatch.Silence.NONE.next(first, PeerWatch.Silence.outnumbers(Set.of(1, 2, 5), Set.of(3, 4)));
         assertThat(before.nodes()).isEqualTo(first);
         assertThat(PeerWatch.Silence.NONE
                         .next(first, PeerWatch.Silence.outnumbers(Set.of(1, 2), Set.of(3, 4, 5)))
                         .nodes())
                 .isEmpty();
-        assertThat(before.next(Set.of(registration(3), registration(4)), PeerWatch.Silence.outnumbers(Set.of(1, 2), Set.of(3, 4, 5))))
+        assertThat(before.next(
+                        Set.of(registration(3), registration(4)),
+                        PeerWatch.Silence.outnumbers(Set.of(1, 2), Set.of(3, 4, 5))))
                 .isEqualTo(before);
         assertThat(before.next(Set.of(registration(4)), PeerWatch.Silence.outnumbers(Set.of(1, 3), Set.of(2, 4, 5)))
                         .nodes())
@@ -89,11 +92,15 @@ class SilentNodeTest extends PeerFixture {
     @Test
     void ofTwoEqualHalvesOnlyTheOneWithTheLowestIdReports() {
         assertThat(PeerWatch.Silence.NONE
-                        .next(Set.of(registration(2), registration(3)), PeerWatch.Silence.outnumbers(Set.of(1, 4), Set.of(2, 3)))
+                        .next(
+                                Set.of(registration(2), registration(3)),
+                                PeerWatch.Silence.outnumbers(Set.of(1, 4), Set.of(2, 3)))
                         .nodes())
                 .hasSize(2);
         assertThat(PeerWatch.Silence.NONE
-                        .next(Set.of(registration(1), registration(4)), PeerWatch.Silence.outnumbers(Set.of(2, 3), Set.of(1, 4)))
+                        .next(
+                                Set.of(registration(1), registration(4)),
+                                PeerWatch.Silence.outnumbers(Set.of(2, 3), Set.of(1, 4)))
                         .nodes())
                 .isEmpty();
     }

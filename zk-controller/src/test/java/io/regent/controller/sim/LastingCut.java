@@ -33,7 +33,9 @@ import org.apache.zookeeper.ZooDefs;
  * <p>A node that is alone on its side may also die. It must not take a partition with it that it did not lead.
  */
 final class LastingCut {
-    /** A controller that misses most brokers resigns after ten seconds, and its successor may run three seconds late. */
+    /**
+     * A controller that misses most brokers resigns after ten seconds, and its successor may run three seconds late.
+     */
     private static final long OUTAGE_MS = 20_000;
 
     private static final long WATCH_MS = OUTAGE_MS + 5_000;
@@ -50,8 +52,8 @@ final class LastingCut {
     /** When each partition was last allowed to take no writes. */
     private final Map<PartitionId, Long> excusedMs = new HashMap<>();
 
-    /** The node that has written the present leader epoch of each partition, if that began during the cut. */
-    private final Map<PartitionId, SimNode> deciders = new HashMap<>();
+    /** The node that has elected the present leader of each partition, if that happened during the cut. */
+    private final Map<PartitionId, SimNode> electors = new HashMap<>();
 
     LastingCut(SimWorld world) {
         this.world = world;
@@ -82,7 +84,9 @@ final class LastingCut {
         long endMs = clock.nowMs();
         world.heal();
         for (SimNode node : world.nodes().values()) {
-            if (node.regentController().filter(own -> own.peers().addedSilentMs() > endMs).isPresent()) {
+            if (node.regentController()
+                    .filter(own -> own.peers().addedSilentMs() > endMs)
+                    .isPresent()) {
                 world.check("node " + node.id() + " reports a healthy node as silent after the end of " + cut);
             }
         }
@@ -91,12 +95,18 @@ final class LastingCut {
     /** Some partitions lie on one side of the cut, and others anywhere. */
     private void createTopic() {
         Set<Integer> all = world.brokerIds();
-        Assignment[] assignments = Stream.of(cut.from(), cut.to(), Sets.difference(all, cut.from()), Sets.difference(all, cut.to()), all)
+        Assignment[] assignments = Stream.of(
+                        cut.from(), cut.to(), Sets.difference(all, cut.from()), Sets.difference(all, cut.to()), all)
                 .map(nodes -> Sets.intersection(all, nodes))
                 .filter(brokers -> !brokers.isEmpty())
                 .flatMap(brokers -> Stream.of(assign(brokers, 2), assign(brokers, MAX_REPLICAS)))
                 .toArray(Assignment[]::new);
-        world.zooKeeper().writeByHand(List.of(Op.create(TopicZnode.path(TOPIC), TopicZnode.encode(new TopicId(1, 5), assignments), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT)));
+        world.zooKeeper()
+                .writeByHand(List.of(Op.create(
+                        TopicZnode.path(TOPIC),
+                        TopicZnode.encode(new TopicId(1, 5), assignments),
+                        ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                        CreateMode.PERSISTENT)));
     }
 
     private Assignment assign(Set<Integer> brokers, int replicas) {
@@ -108,24 +118,24 @@ final class LastingCut {
 
     private void agreed(SimZooKeeper.Txn txn) {
         for (SimTree.Change change : txn.changes()) {
-            world.safetyChecks().transition(change)
-                    .filter(each -> each.after().leaderEpoch() != each.before().leaderEpoch())
-                    .ifPresent(each -> world.nodeOf(txn.session()).ifPresent(by -> deciders.put(each.partition(), by)));
+            world.safetyChecks()
+                    .transition(change)
+                    .filter(each -> each.after().leader() != each.before().leader())
+                    .ifPresent(each -> world.nodeOf(txn.session()).ifPresent(by -> electors.put(each.partition(), by)));
         }
     }
 
     private void watch() {
         long startMs = clock.nowMs();
-        long equalViewsMs = startMs;
         while (clock.nowMs() - startMs < WATCH_MS) {
             world.pass(LOOK_MS);
             before.keySet().forEach(partition -> checkWrites(partition, startMs));
-            List<String> differences = MetadataViews.differences(world);
-            if (differences.isEmpty()) {
-                equalViewsMs = clock.nowMs();
-            } else if (clock.nowMs() - equalViewsMs > OUTAGE_MS) {
-                world.check("with " + cut + ", " + differences.getFirst());
+        }
+        for (long waitedMs = 0; !MetadataViews.differences(world).isEmpty(); waitedMs += LOOK_MS) {
+            if (waitedMs >= OUTAGE_MS) {
+                world.check("with " + cut + ": " + MetadataViews.differences(world));
             }
+            world.pass(LOOK_MS);
         }
     }
 
@@ -133,14 +143,17 @@ final class LastingCut {
         PartitionState first = before.get(partition);
         PartitionState now = world.safetyChecks().states().get(partition);
         Replicas survivors = first.isr().filter(id -> node(id).isUp());
-        boolean isPromised = canServe(partition, first.leader(), survivors) || canServe(partition, now.leader(), maximalIsr(partition, now));
-        if (isPromised && missesLeaderEpoch(partition, now) && clock.nowMs()-startMs==WATCH_MS && clock.nowMs()-world.producers().acknowledgedMs(partition)>10000) System.out.println("EXC "+cut+" by "+deciders.get(partition).id()+" ctl "+world.controllerNode().map(SimNode::id)+first.isr()+" -> "+now.leader()+now.isr()+world.timeouts()+world.minIsr());
-        if (!isPromised || missesLeaderEpoch(partition, now)) {
+        boolean isPromised = canServe(partition, first.leader(), survivors)
+                || canServe(partition, now.leader(), maximalIsr(partition, now));
+        if (!isPromised || lacksFormerLeader(partition, now)) {
             excusedMs.put(partition, clock.nowMs());
         }
-        long sinceMs = Math.max(excusedMs.getOrDefault(partition, startMs), world.producers().acknowledgedMs(partition));
+        long sinceMs = Math.max(
+                excusedMs.getOrDefault(partition, startMs), world.producers().acknowledgedMs(partition));
         if (clock.nowMs() - sinceMs > OUTAGE_MS) {
-            world.check(partition + " takes no writes with " + cut + " and the controller " + world.controllerNode().map(SimNode::id) + ": leader " + first.leader() + " of " + first.isr() + " before, and leader " + now.leader() + " of " + now.isr() + " now");
+            world.check(partition + " takes no writes with " + cut + " and the controller "
+                    + world.controllerNode().map(SimNode::id) + ": leader " + first.leader() + " of " + first.isr()
+                    + " before, and leader " + now.leader() + " of " + now.isr() + " now");
         }
     }
 
@@ -154,23 +167,32 @@ final class LastingCut {
     }
 
     private boolean canServe(PartitionId partition, int leader, Replicas members) {
-        int minIsr = Math.min(world.minIsr(), world.safetyChecks().assignment(partition).replicas().size());
+        int minIsr = Math.min(
+                world.minIsr(),
+                world.safetyChecks().assignment(partition).replicas().size());
         return members.contains(leader)
                 && members.size() >= minIsr
-                && members.stream().allMatch(one -> members.stream().allMatch(other -> world.network().reaches(node(one), other)));
+                && members.stream()
+                        .allMatch(one -> members.stream()
+                                .allMatch(other -> world.network().reaches(node(one), other)));
     }
 
     /**
-     * The exception of promise (e): a controller has begun a leader epoch with a leader that it reaches, and a member
-     * that it does not reach has never learned of that epoch.
+     * The exception of promise (e). A controller has replaced a leader that it does not reach by one that it reaches.
+     * The former leader has never learned that it must follow, and the minimum cannot be met without it.
      */
-    private boolean missesLeaderEpoch(PartitionId partition, PartitionState now) {
-        SimNode decider = deciders.get(partition);
-        return decider != null
-                && world.network().reaches(decider, now.leader())
-                && before.get(partition).isr().stream().mapToObj(this::node)
-                        .anyMatch(member -> member.isUp() && world.network().isCut(decider, member)
-                                && member.broker().replicas().get(partition).leaderEpoch < now.leaderEpoch());
+    private boolean lacksFormerLeader(PartitionId partition, PartitionState now) {
+        SimNode elector = electors.get(partition);
+        PartitionState first = before.get(partition);
+        SimNode former = node(first.leader());
+        if (elector == null || !former.isUp()) {
+            return false;
+        }
+        Replicas reached = first.isr().filter(id -> world.network().reaches(elector, id));
+        return reached.contains(now.leader())
+                && !reached.contains(former.id())
+                && reached.size() < world.minIsr()
+                && former.broker().replicas().get(partition).leaderEpoch < now.leaderEpoch();
     }
 
     private SimNode node(int id) {

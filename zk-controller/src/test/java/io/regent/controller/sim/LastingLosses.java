@@ -140,7 +140,7 @@ final class LastingLosses {
     }
 
     private List<String> unfinished() {
-        List<String> unfinished = new ArrayList<>(MetadataViews.differences(world));
+        List<String> unfinished = new ArrayList<>();
         world.safetyChecks().states().forEach((partition, state) -> {
             Assignment assignment = world.safetyChecks().assignment(partition);
             if (hasSource(partition) && !isRestored(partition, assignment, state)) {
@@ -159,7 +159,7 @@ final class LastingLosses {
                             }
                         },
                         () -> unfinished.addAll(PlanConvergence.unfinished(world, Set.of())));
-        return unfinished;
+        return unfinished.isEmpty() ? MetadataViews.differences(world) : unfinished;
     }
 
     /** Whether a member of the ISR has survived. Otherwise there is nothing to copy from. */

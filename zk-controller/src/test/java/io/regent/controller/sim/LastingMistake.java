@@ -112,7 +112,7 @@ final class LastingMistake {
     }
 
     private List<String> unserved() {
-        List<String> unserved = new ArrayList<>(MetadataViews.differences(world));
+        List<String> unserved = new ArrayList<>();
         if (world.controllerNode().isEmpty() || isControllerDisabled()) {
             unserved.add("no healthy node is the controller");
         }
@@ -128,7 +128,7 @@ final class LastingMistake {
                 unserved.add(partition + " is not served by " + healthy + ": " + state);
             }
         });
-        return unserved;
+        return unserved.isEmpty() ? MetadataViews.differences(world) : unserved;
     }
 
     private boolean isServed(PartitionId partition, PartitionState state, Replicas healthy) {

@@ -89,14 +89,17 @@ final class RandomEvents {
         world.pass(clock.oneIn(5) ? clock.chance(4_000) : clock.chance(250));
     }
 
-    /** Causes one fault of a node or of the network, and mostly leaves the cluster enough time to reach its verdicts. */
+    /**
+     * Causes one fault of a node or of the network, and mostly leaves the cluster enough time to reach its verdicts.
+     */
     void failSlowly() {
-        switch (clock.chance(8)) {
+        switch (clock.chance(9)) {
             case 0, 1 -> stop();
             case 2, 3 -> hangAndDie();
             case 4 -> pause(node(), clock.chance(LONGEST_PAUSE_MS));
             case 5 -> crash();
             case 6 -> kill();
+            case 7 -> pausesRepeatedly();
             default -> cut();
         }
         world.pass(clock.chance(SimNode.SESSION_TIMEOUT_MS));
@@ -541,7 +544,9 @@ final class RandomEvents {
     /** A proxy between two nodes restarts, so that the client's failure detector finds a live node dead. */
     private void restartProxy(SimNode client, SimNode server) {
         if (client != server) {
-            cutFor(new Cut(Set.of(client.id()), Set.of(server.id()), Cut.Kind.REFUSES, false), clock.chance(LONGEST_REFUSAL_MS));
+            cutFor(
+                    new Cut(Set.of(client.id()), Set.of(server.id()), Cut.Kind.REFUSES, false),
+                    clock.chance(LONGEST_REFUSAL_MS));
         }
     }
 

@@ -132,14 +132,17 @@ public final class SimCounters {
     private void removed(SimTree.Change change, Optional<SimNode> remover, boolean wins) {
         Optional<SimNode> owner = world.nodeOf(change.before().owner());
         boolean runs = owner.map(SimNode::isRunning).orElse(false);
-        boolean isBetter = wins && remover.map(node -> node.role().isPreferred()).orElse(false)
+        boolean isBetter = wins
+                && remover.map(node -> node.role().isPreferred()).orElse(false)
                 && !owner.map(node -> node.role().isPreferred()).orElse(true);
         if (change.path().equals(ControllerZnode.PATH) && isBetter) {
             counts = counts.plus(new Counts(0, 0, 1, 0, 0, 0, 0, 0));
         } else if (change.path().equals(ControllerZnode.PATH) && runs) {
             remover.flatMap(SimNode::regentController)
-                    .filter(by -> world.suspicions().isUnconfirmed(by, owner.get().id()))
-                    .ifPresent(by -> world.violate("node " + remover.get().id() + " takes /controller from a live node although no other node has answered"));
+                    .filter(by ->
+                            world.suspicions().isUnconfirmed(by, owner.get().id()))
+                    .ifPresent(by -> world.violate("node " + remover.get().id()
+                            + " takes /controller from a live node although no other node has answered"));
             counts = counts.plus(new Counts(0, 0, 0, 1, 0, 0, 0, 0));
         } else if (change.path().startsWith(BROKERS) && runs) {
             world.brokerSafetyChecks()

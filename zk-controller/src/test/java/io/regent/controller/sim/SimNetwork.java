@@ -82,7 +82,8 @@ public final class SimNetwork {
     void begin(Cut cut) {
         cuts.add(cut);
         if (cut.kind() == Cut.Kind.REFUSES) {
-            open.stream().filter(each -> cut.covers(each.from(), each.to()))
+            open.stream()
+                    .filter(each -> cut.covers(each.from(), each.to()))
                     .forEach(each -> each.link().breakOff(clock.oneIn(2)));
         }
     }
@@ -197,7 +198,8 @@ public final class SimNetwork {
             return;
         }
         SimProcess process = to.process();
-        boolean answerIsLost = (lossy && clock.oneIn(LOST_ONE_IN)) || (from.isPresent() && losesResponses(from.get(), to));
+        boolean answerIsLost =
+                (lossy && clock.oneIn(LOST_ONE_IN)) || (from.isPresent() && losesResponses(from.get(), to));
         process.after(clock.delayMs(), () -> {
             if (to.process() != process) {
                 return;

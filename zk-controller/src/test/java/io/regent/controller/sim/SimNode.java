@@ -508,6 +508,7 @@ public final class SimNode {
 
     /**
      * Logs can also be damaged under a kernel that keeps running, and which then shows that the last process is dead.
+     * In either case the other nodes may get no packets from the machine until the next start.
      */
     private void mayReboot() {
         boots += world.clock().chance(2);

@@ -19,7 +19,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The real failure detector of one process, over simulated sockets. The checks learn here what it hears and reports. */
+/**
+ * The real failure detector of one process, over simulated sockets. The checks learn here what it hears and reports.
+ */
 public final class SimPeers implements PeerWatch {
     private final SimWorld world;
     private final SimNode node;
@@ -48,8 +50,14 @@ public final class SimPeers implements PeerWatch {
         }
 
         @Override
-        public ChannelFuture reconnect(EventLoop loop, int brokerId, Endpoint endpoint, Optional<Route> earlier,
-                long timeoutMs, ChannelHandler handler, Option<?>... options) {
+        public ChannelFuture reconnect(
+                EventLoop loop,
+                int brokerId,
+                Endpoint endpoint,
+                Optional<Route> earlier,
+                long timeoutMs,
+                ChannelHandler handler,
+                Option<?>... options) {
             SimNode to = world.network().at(endpoint.port());
             return new SimSocket(world.network(), node, to, sentMs -> aliveMs.merge(brokerId, sentMs, Math::max))
                     .connect(timeoutMs, handler);
@@ -75,7 +83,8 @@ public final class SimPeers implements PeerWatch {
         } else if (report instanceof Silence silence) {
             Set<Integer> before = silent;
             silent = silence.nodes().stream().map(Silent::brokerId).collect(Collectors.toSet());
-            addedSilentMs = before.containsAll(silent) ? addedSilentMs : world.clock().nowMs();
+            addedSilentMs =
+                    before.containsAll(silent) ? addedSilentMs : world.clock().nowMs();
         } else if (report instanceof Revived revived) {
             world.suspicions().revoked(this, revived.brokerId());
         }
@@ -84,9 +93,14 @@ public final class SimPeers implements PeerWatch {
     @Override
     public void watch(Collection<BrokerRegistration> peers) {
         Set<Integer> before = watched;
-        watched = peers.stream().map(BrokerRegistration::id).filter(id -> id != node.id()).collect(Collectors.toSet());
+        watched = peers.stream()
+                .map(BrokerRegistration::id)
+                .filter(id -> id != node.id())
+                .collect(Collectors.toSet());
         Sets.difference(before, watched).forEach(id -> world.suspicions().revoked(this, id));
-        pairedUntilMs = watched.size() <= 1 ? Long.MAX_VALUE : Math.min(pairedUntilMs, world.clock().nowMs());
+        pairedUntilMs = watched.size() <= 1
+                ? Long.MAX_VALUE
+                : Math.min(pairedUntilMs, world.clock().nowMs());
         detector.watch(peers);
     }
 

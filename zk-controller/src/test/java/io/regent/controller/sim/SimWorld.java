@@ -165,7 +165,8 @@ public final class SimWorld implements AutoCloseable {
             add(brokers + i, new SimRole(SimRole.Kind.CONTROLLER, candidacy(!hasKafkaController || somePreferred)));
         }
         trace.add("the nodes are " + Maps.transformValues(nodes, SimNode::role) + ", with the rules of " + kafkaRules
-                + ", " + timeouts + ", min.insync.replicas=" + minIsr + " and unclean.leader.election.enable=" + uncleanAllowed);
+                + ", " + timeouts + ", min.insync.replicas=" + minIsr + " and unclean.leader.election.enable="
+                + uncleanAllowed);
     }
 
     private Candidacy candidacy(boolean somePreferred) {

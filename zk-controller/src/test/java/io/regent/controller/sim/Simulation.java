@@ -46,25 +46,25 @@ final class Simulation {
 
     /** Random events, and then the trials. */
     static void randomEvents(SimWorld world) {
-                world.pass(3_000);
-                if (!world.hasFixedTopics() && world.clock().oneIn(2)) {
-                    world.setHealingEnabled(true);
-                }
-                RandomEvents mischief = new RandomEvents(world);
-                for (int i = 0; i < EVENTS; i++) {
-                    mischief.happen();
-                }
-                mischief.repair();
-                world.heal();
-                world.setHealingEnabled(false);
-                world.finishPlan(mischief.operators()::unblock);
-                new ReturnOfIsr(world).run();
-                world.heal();
-                new LastingMistake(world, mischief.mistake()).run();
-                world.heal();
-                if (!world.hasKafkaController()) {
-                    new LastingLosses(world, mischief.operators()).run();
-                }
+        world.pass(3_000);
+        if (!world.hasFixedTopics() && world.clock().oneIn(2)) {
+            world.setHealingEnabled(true);
+        }
+        RandomEvents mischief = new RandomEvents(world);
+        for (int i = 0; i < EVENTS; i++) {
+            mischief.happen();
+        }
+        mischief.repair();
+        world.heal();
+        world.setHealingEnabled(false);
+        world.finishPlan(mischief.operators()::unblock);
+        new ReturnOfIsr(world).run();
+        world.heal();
+        new LastingMistake(world, mischief.mistake()).run();
+        world.heal();
+        if (!world.hasKafkaController()) {
+            new LastingLosses(world, mischief.operators()).run();
+        }
     }
 
     /** One lasting cut, and then a few faults. Among many faults, too few witnesses are left for most verdicts. */

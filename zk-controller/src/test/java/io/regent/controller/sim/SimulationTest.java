@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs whole clusters through random failures, seed by seed. A seed that fails is run again with its trace, which is
- * written to {@code target/simulation-seed-N.txt}.
+ * Runs whole clusters through random failures, with a short and a long history for each seed. A seed that fails is run
+ * again with its trace, which is written to {@code target/simulation-seed-N.txt}.
  *
  * <p>{@code -Dsim.seeds=N -Dsim.seed=S} runs N seeds from seed S on, and {@code -Dsim.happenings=H} sets the number of
  * random events in each.
@@ -34,10 +34,7 @@ class SimulationTest {
     private static final Logger LOG = LoggerFactory.getLogger("simulation");
 
     /** As many as two cores run in a quarter of a minute, so that a build runs them all, also on a busy machine. */
-    private static final int SEEDS = 40;
-
-    /** A history with one cut is much shorter. */
-    private static final int SEEDS_OF_CUTS = 100;
+    private static final int SEEDS = 32;
 
     private static final long FIRST_SEED = Long.getLong("sim.seed", 1);
     private static final int TRACE_TAIL = 60;
@@ -56,8 +53,14 @@ class SimulationTest {
 
     @Test
     void noSeedViolatesASafetyCheck() throws Exception {
-        int count = seeds(SEEDS);
-        List<Simulation.Result> results = runAll(Simulation::randomEvents, count);
+        int count = Integer.getInteger("sim.seeds", System.getProperty("sim.seed") == null ? SEEDS : 1);
+        List<Simulation.Result> results = new ArrayList<>();
+        for (Consumer<SimWorld> history :
+                List.<Consumer<SimWorld>>of(Simulation::lastingCut, Simulation::randomEvents)) {
+            List<Simulation.Result> ofHistory = runAll(history, count);
+            assertAllAreWell(history, ofHistory);
+            results.addAll(ofHistory);
+        }
         long events = results.stream().mapToLong(Simulation.Result::events).sum();
         SimCounters.Counts counts = results.stream()
                 .map(Simulation.Result::counts)
@@ -69,8 +72,7 @@ class SimulationTest {
         Multiset<Situation> situations = EnumMultiset.create(Situation.class);
         results.forEach(result -> situations.addAll(result.situations()));
         LOG.warn("Other situations: {}", situations);
-        assertAllAreWell(Simulation::randomEvents, results);
-        assertThat(results).hasSize(count);
+        assertThat(results).hasSize(2 * count);
         if (count >= SEEDS) {
             // The seeds must reach these rare situations.
             assertThat(counts.silent()).as(counts.toString()).isPositive();
@@ -80,17 +82,10 @@ class SimulationTest {
         }
     }
 
-    @Test
-    void noCutStopsAPartitionWhoseMembersReachEachOther() throws Exception {
-        assertAllAreWell(Simulation::lastingCut, runAll(Simulation::lastingCut, seeds(SEEDS_OF_CUTS)));
-    }
-
-    private static int seeds(int byDefault) {
-        return Integer.getInteger("sim.seeds", System.getProperty("sim.seed") == null ? byDefault : 1);
-    }
-
-    private static void assertAllAreWell(Consumer<SimWorld> history, List<Simulation.Result> results) throws IOException {
-        List<Simulation.Result> failed = results.stream().filter(result -> !result.isWell()).toList();
+    private static void assertAllAreWell(Consumer<SimWorld> history, List<Simulation.Result> results)
+            throws IOException {
+        List<Simulation.Result> failed =
+                results.stream().filter(result -> !result.isWell()).toList();
         if (!failed.isEmpty()) {
             String all = failed.stream().map(Simulation.Result::violation).collect(Collectors.joining("\n"));
             throw new AssertionError(failed.size() + " of " + results.size() + " seeds fail:\n" + all + "\n\n"

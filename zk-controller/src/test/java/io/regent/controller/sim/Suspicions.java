@@ -99,7 +99,10 @@ public final class Suspicions {
 
     /** Whether only this node's own detector suspects the other node, and no node has answered it since. */
     public boolean isUnconfirmed(SimController controller, int suspect) {
-        return earliestVerdictMs(controller, suspect).isPresent() && groundsOf(controller, suspect).noneMatch(ground -> ground.source instanceof Znode || controller.peers().isConfirmedSince(ground.fromMs));
+        return earliestVerdictMs(controller, suspect).isPresent()
+                && groundsOf(controller, suspect)
+                        .noneMatch(ground -> ground.source instanceof Znode
+                                || controller.peers().isConfirmedSince(ground.fromMs));
     }
 
     private Stream<Ground> groundsOf(SimController controller, int suspect) {

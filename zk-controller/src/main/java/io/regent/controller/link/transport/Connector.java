@@ -26,8 +26,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /**
  * Opens every connection from the controller and the failure detector to a broker: chooses the endpoint, resolves its
- * name, connects, and adds the {@link Handshake}. Callers bring their own event loops. Any thread; it never blocks.
- * A simulation replaces the sockets by overriding {@link #reconnect}.
+ * name, connects, and adds the {@link Handshake}. Callers bring their own event loops. Any thread; it never blocks. A
+ * simulation replaces the sockets by overriding {@link #reconnect}.
  */
 public class Connector {
 

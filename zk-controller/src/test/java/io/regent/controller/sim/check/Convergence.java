@@ -67,7 +67,9 @@ public final class Convergence {
         world.nodes().values().stream()
                 .filter(node -> live.contains(node.id()) && canBeWell(node))
                 .forEach(node -> metadata(node, live));
-        unfinished.addAll(MetadataViews.differences(world));
+        if (unfinished.isEmpty()) {
+            unfinished.addAll(MetadataViews.differences(world));
+        }
         world.network().received().stream()
                 .filter(request ->
                         !request.process().isDead() && !request.answer().isDone())

@@ -93,7 +93,8 @@ public final class ElectionChecks {
         Replicas target = znodes.assignment(write.partition()).target();
         Replicas assigned = target.containsAll(after.isr()) ? isr.filter(target::contains) : isr;
         if (!write.before().hasLeader() && after.hasLeader() && skipsComparison(write)) {
-            return Optional.of("crashed broker " + after.leader() + " leads with a shorter log, without a comparison or a wait");
+            return Optional.of(
+                    "crashed broker " + after.leader() + " leads with a shorter log, without a comparison or a wait");
         }
         Replicas survivors = assigned.filter(id -> !hasFailed(write, id));
         if (!isr.containsAll(after.isr())) {
@@ -113,7 +114,10 @@ public final class ElectionChecks {
                 .findFirst();
     }
 
-    /** Rules 4 and 5: whether a crashed broker is elected at once and without any query, although another replica has more. */
+    /**
+     * Rules 4 and 5: whether a crashed broker is elected at once and without any query, although another replica has
+     * more.
+     */
     private boolean skipsComparison(Write write) {
         SimNode leader = world.nodes().get(write.after().leader());
         SimBroker.Replica replica = leader.broker().replicas().get(write.partition());
@@ -216,8 +220,8 @@ public final class ElectionChecks {
     /** Kafka's controller misses a restart between two terms, and so does Regent's after a term of Kafka's. */
     private void registrationsHandled(KnownBrokers now) {
         int epochs = now.controllerEpoch() - handled.controllerEpoch();
-        // After an operator has restored an older epoch, several terms have the same one.
-        boolean isSameOrNextTerm = (epochs == 0 || epochs == 1) && znodes.terms() - handledAfterTerms <= 1;
+        // After an operator has restored an older epoch, several terms have the same one, and the record is void.
+        boolean isSameOrNextTerm = (epochs == 0 || epochs == 1) && znodes.terms() - handledAfterTerms <= epochs;
         for (SimNode node : world.nodes().values()) {
             boolean handlesCrash = now.has(node.id(), node.registeredAfterCrashIn())
                     && handled.entry(node.id()).isPresent()

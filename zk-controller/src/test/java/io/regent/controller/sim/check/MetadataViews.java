@@ -18,15 +18,32 @@ import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataP
 
 /** Compares the metadata of the brokers with the image of Regent's controller. Once all is sent, they are equal. */
 public final class MetadataViews {
-    private record View(int leader, int leaderEpoch, int version, List<Integer> isr, List<Integer> replicas, List<Integer> offline) {
+    private record View(
+            int leader,
+            int leaderEpoch,
+            int version,
+            List<Integer> isr,
+            List<Integer> replicas,
+            List<Integer> offline) {
         static View of(UpdateMetadataPartitionState sent) {
-            return new View(sent.leader(), sent.leaderEpoch(), sent.zkVersion(), sent.isr(), sent.replicas(), sent.offlineReplicas());
+            return new View(
+                    sent.leader(),
+                    sent.leaderEpoch(),
+                    sent.zkVersion(),
+                    sent.isr(),
+                    sent.replicas(),
+                    sent.offlineReplicas());
         }
 
         static View of(ClusterImage image, PartitionId partition) {
             PartitionState state = image.state(partition);
             Replicas replicas = image.assignment(partition).replicas();
-            return new View(state.leader(), state.leaderEpoch(), state.version(), state.isr().toList(), replicas.toList(),
+            return new View(
+                    state.leader(),
+                    state.leaderEpoch(),
+                    state.version(),
+                    state.isr().toList(),
+                    replicas.toList(),
                     replicas.filter(id -> !image.isReplicaOnline(id, partition)).toList());
         }
     }
@@ -57,7 +74,8 @@ public final class MetadataViews {
         for (TopicImage topic : image.topics()) {
             for (int number = 0; number < topic.partitionCount() && !image.isBeingDeleted(topic.name()); number++) {
                 PartitionId partition = new PartitionId(topic.name(), number);
-                Optional<View> known = Optional.ofNullable(broker.metadata().get(partition)).map(View::of);
+                Optional<View> known =
+                        Optional.ofNullable(broker.metadata().get(partition)).map(View::of);
                 if (topic.state(number).exists() && !known.equals(Optional.of(View.of(image, partition)))) {
                     differences.add(known + " for " + partition + " instead of " + View.of(image, partition));
                 }

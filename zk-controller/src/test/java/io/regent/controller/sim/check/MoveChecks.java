@@ -313,7 +313,9 @@ public final class MoveChecks {
     }
 
     private void checkCopies(PlanHead head, int broker) {
+        // The replicas of a topic that is being deleted are stopped, although their assignment stays for a while.
         List<PartitionId> copies = running.keySet().stream()
+                .filter(partition -> !world.safetyChecks().isGoing(partition.topic()))
                 .filter(partition -> !running.get(partition).hasStalled && isCopying(partition, broker))
                 .toList();
         check(

@@ -29,20 +29,20 @@ public final class SimEventLoop extends AbstractScheduledEventExecutor implement
     }
 
     private final class VirtualTicker implements Ticker {
-    @Override
-    public long initialNanoTime() {
-        return 0;
-    }
+        @Override
+        public long initialNanoTime() {
+            return 0;
+        }
 
-    @Override
-    public long nanoTime() {
-        return thread.nowNanos();
-    }
+        @Override
+        public long nanoTime() {
+            return thread.nowNanos();
+        }
 
-    @Override
-    public void sleep(long delay, TimeUnit unit) {
-        throw new UnsupportedOperationException();
-    }
+        @Override
+        public void sleep(long delay, TimeUnit unit) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     @Override

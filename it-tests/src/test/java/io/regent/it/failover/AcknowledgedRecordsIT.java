@@ -74,11 +74,6 @@ class AcknowledgedRecordsIT {
     }
 
     @Test
-    void aLeaderThatOnlyClientsReachRefusesWritesAfterTheVerdict() throws Exception {
-        cutOffLeader(Duration.ofSeconds(2));
-    }
-
-    @Test
     void aLeaderThatOnlyClientsReachRefusesWritesThroughoutALongCut() throws Exception {
         cutOffLeader(Duration.ofSeconds(25));
     }

@@ -50,7 +50,9 @@ class AcknowledgedRecordsOnKafkaIT {
                 3,
                 Settings.merged(
                         FailureSequences.SHORT_LAG,
-                        Map.of("min.insync.replicas", "2", "auto.leader.rebalance.enable", "false")),
+                        Map.of("min.insync.replicas", "2", "auto.leader.rebalance.enable", "false"),
+                        // The last member of an ISR has no successor, and stops only after all attempts.
+                        Map.of("controlled.shutdown.retry.backoff.ms", "200")),
                 new MixedLauncher().kafka("kafka-3.9", 1, 2, 3));
         cluster.restore();
         // A single Regent node notices a pause by heartbeats only.
@@ -120,7 +122,7 @@ class AcknowledgedRecordsOnKafkaIT {
     void anUncleanElectionAmongBrokersOfKafka24PicksTheLongestLog(@TempDir Path nodeDirectory) throws Exception {
         try (ItCluster old = ItCluster.startZooKeeperFor(
                         3,
-                        Map.of("controlled.shutdown.max.retries", "1"),
+                        Map.of("controlled.shutdown.max.retries", "1", "controlled.shutdown.retry.backoff.ms", "200"),
                         new MixedLauncher().kafka("kafka-2.4", 1, 2, 3));
                 ControllerNode node = new ControllerNode(old, nodeDirectory)) {
             old.restore();

@@ -37,29 +37,32 @@ class LeaderRecoveryIT {
     }
 
     @Test
-    void theDamagedBrokerDoesNotLeadThoughItReturnsFirst() throws Exception {
+    void aWholeReplicaLeadsWhetherTheDamagedBrokerReturnsFirstOrNever() throws Exception {
         try (ItCluster cluster = ItCluster.start(3, PATIENT)) {
-            List<Integer> brokers = cluster.controllerFirst();
-            NumberedTopic topic = new FailureSequences(cluster, TWO_IN_SYNC).dieInTurn(brokers);
-            cluster.startSupervised(brokers.getFirst());
-            cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader());
-            cluster.restore();
-
-            topic.assertHealsWithoutLoss();
+            theDamagedBrokerReturnsFirst(cluster);
+            theDamagedBrokerNeverReturns(cluster);
         }
     }
 
-    @Test
-    void aWholeReplicaLeadsIfTheDamagedBrokerNeverReturns() throws Exception {
-        try (ItCluster cluster = ItCluster.start(3, PATIENT)) {
-            List<Integer> brokers = cluster.controllerFirst();
-            NumberedTopic topic = new FailureSequences(cluster, TWO_IN_SYNC).dieInTurn(brokers);
-            cluster.startSupervised(brokers.get(1), brokers.get(2));
+    private static void theDamagedBrokerReturnsFirst(ItCluster cluster) throws Exception {
+        List<Integer> brokers = cluster.controllerFirst();
+        NumberedTopic topic = new FailureSequences(cluster, TWO_IN_SYNC).dieInTurn(brokers);
+        cluster.startSupervised(brokers.getFirst());
+        cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader());
+        cluster.restore();
 
-            cluster.awaitIsr(topic.name(), 2);
-            topic.write(1);
-            topic.assertNothingLost();
-        }
+        topic.assertHealsWithoutLoss();
+        topic.delete();
+    }
+
+    private static void theDamagedBrokerNeverReturns(ItCluster cluster) throws Exception {
+        List<Integer> brokers = cluster.controllerFirst();
+        NumberedTopic topic = new FailureSequences(cluster, TWO_IN_SYNC).dieInTurn(brokers);
+        cluster.startSupervised(brokers.get(1), brokers.get(2));
+
+        cluster.awaitIsr(topic.name(), 2);
+        topic.write(1);
+        topic.assertNothingLost();
     }
 
     @Test
@@ -81,29 +84,33 @@ class LeaderRecoveryIT {
         }
     }
 
-    @ParameterizedTest(name = "with a change of controller: {0}")
-    @ValueSource(booleans = {false, true})
-    void aReplicaThatLeftTheIsrWaitsForTheLastMemberAndLeadsIfItsLogContainsThatOnes(boolean controllerChanges)
-            throws Exception {
+    @Test
+    void aReplicaThatLeftTheIsrWaitsForTheLastMemberAndLeadsIfItsLogContainsThatOnes() throws Exception {
         try (ItCluster cluster = ItCluster.start(4, PATIENT)) {
-            List<Integer> brokers = cluster.controllerFirst();
-            int last = brokers.get(controllerChanges ? 0 : 1);
-            int behind = brokers.get(2);
-            int whole = brokers.get(3);
-            NumberedTopic topic = new NumberedTopic(cluster, List.of(last, behind, whole), TWO_IN_SYNC);
-            cluster.shutDown(behind);
-            topic.write(RECORDS);
-            cluster.shutDown(whole);
-            topic.awaitIsrSize(1);
-            cluster.kill(last);
-            cluster.cutUnflushedTails(last);
-            cluster.startSupervised(behind, whole);
-            cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader());
-            cluster.startSupervised(last);
-
-            assertThat(topic.awaitLeader()).isEqualTo(whole);
-            topic.assertHealsWithoutLoss();
+            assertTheWholeLogLeads(cluster, /* controllerChanges= */ false);
+            assertTheWholeLogLeads(cluster, /* controllerChanges= */ true);
         }
+    }
+
+    private static void assertTheWholeLogLeads(ItCluster cluster, boolean controllerChanges) throws Exception {
+        List<Integer> brokers = cluster.controllerFirst();
+        int last = brokers.get(controllerChanges ? 0 : 1);
+        int behind = brokers.get(2);
+        int whole = brokers.get(3);
+        NumberedTopic topic = new NumberedTopic(cluster, List.of(last, behind, whole), TWO_IN_SYNC);
+        cluster.shutDown(behind);
+        topic.write(RECORDS);
+        cluster.shutDown(whole);
+        topic.awaitIsrSize(1);
+        cluster.kill(last);
+        cluster.cutUnflushedTails(last);
+        cluster.startSupervised(behind, whole);
+        cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader());
+        cluster.startSupervised(last);
+
+        assertThat(topic.awaitLeader()).isEqualTo(whole);
+        topic.assertHealsWithoutLoss();
+        topic.delete();
     }
 
     @ParameterizedTest(name = "{0} brokers")

@@ -13,11 +13,14 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +36,10 @@ class SimulationTest {
     /** Not a logger of the controller's, which are off during the test. */
     private static final Logger LOG = LoggerFactory.getLogger("simulation");
 
-    /** As many as two cores run in a quarter of a minute, so that a build runs them all, also on a busy machine. */
-    private static final int SEEDS = 32;
+    private static final int FIRST_LEVEL_SEEDS = 12;
+
+    /** This many seeds are enough to reach each of the rare situations. */
+    private static final int THOROUGH_SEEDS = 40;
 
     private static final long FIRST_SEED = Long.getLong("sim.seed", 1);
     private static final int TRACE_TAIL = 60;
@@ -53,11 +58,23 @@ class SimulationTest {
 
     @Test
     void noSeedViolatesASafetyCheck() throws Exception {
-        int count = Integer.getInteger("sim.seeds", System.getProperty("sim.seed") == null ? SEEDS : 1);
+        simulate(
+                FIRST_SEED,
+                Integer.getInteger("sim.seeds", System.getProperty("sim.seed") == null ? FIRST_LEVEL_SEEDS : 1));
+    }
+
+    @Tag("thorough")
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @Test
+    void furtherSeedsReachEveryRareSituationAndViolateNoCheck() throws Exception {
+        simulate(FIRST_LEVEL_SEEDS + 1, THOROUGH_SEEDS);
+    }
+
+    private static void simulate(long firstSeed, int count) throws Exception {
         List<Simulation.Result> results = new ArrayList<>();
         for (Consumer<SimWorld> history :
                 List.<Consumer<SimWorld>>of(Simulation::lastingCut, Simulation::randomEvents)) {
-            List<Simulation.Result> ofHistory = runAll(history, count);
+            List<Simulation.Result> ofHistory = runAll(history, firstSeed, count);
             assertAllAreWell(history, ofHistory);
             results.addAll(ofHistory);
         }
@@ -65,7 +82,7 @@ class SimulationTest {
         SimCounters.Counts counts = results.stream()
                 .map(Simulation.Result::counts)
                 .reduce(SimCounters.Counts.NONE, SimCounters.Counts::plus);
-        LOG.warn("Simulated {} seeds from {} on, {} events: {}", count, FIRST_SEED, events, counts);
+        LOG.warn("Simulated {} seeds from {} on, {} events: {}", count, firstSeed, events, counts);
         Multiset<PlanEvent> planEvents = EnumMultiset.create(PlanEvent.class);
         results.forEach(result -> planEvents.addAll(result.planEvents()));
         LOG.warn("Plans and marks: {}", planEvents);
@@ -73,7 +90,7 @@ class SimulationTest {
         results.forEach(result -> situations.addAll(result.situations()));
         LOG.warn("Other situations: {}", situations);
         assertThat(results).hasSize(2 * count);
-        if (count >= SEEDS) {
+        if (count >= THOROUGH_SEEDS) {
             // The seeds must reach these rare situations.
             assertThat(counts.silent()).as(counts.toString()).isPositive();
             assertThat(counts.kept()).as(counts.toString()).isPositive();
@@ -93,13 +110,14 @@ class SimulationTest {
         }
     }
 
-    private static List<Simulation.Result> runAll(Consumer<SimWorld> history, int count) throws Exception {
+    private static List<Simulation.Result> runAll(Consumer<SimWorld> history, long firstSeed, int count)
+            throws Exception {
         ExecutorService threads =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
         try {
             List<Future<Simulation.Result>> running = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                long seed = FIRST_SEED + i;
+                long seed = firstSeed + i;
                 running.add(threads.submit(() -> Simulation.run(history, seed, false)));
             }
             List<Simulation.Result> results = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.TopicZnode;
 import io.regent.zk.client.Calls;
+import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.Znode;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.slf4j.Logger;
@@ -53,6 +55,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
     public static final long SUCCESSOR_WAIT_MS = 10_000;
 
     private static final long CHECK_MS = 250;
+    private static final int READS_IN_FLIGHT = 100;
 
     /** One leader epoch of a partition, in which this broker may have been replaced. */
     private static final class Leadership {
@@ -60,7 +63,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
         final String path;
         final int leaderEpoch;
         volatile boolean open;
-        boolean deleted;
+        boolean deletedOrDenied;
         Optional<PartitionState> stored = Optional.empty();
 
         Leadership(PartitionId partition, int leaderEpoch, boolean open) {
@@ -201,7 +204,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
     private boolean isOpen(Leadership led, long waitedMs) {
         boolean isReplaced =
                 led.stored.filter(state -> state.leader() != brokerId).isPresent();
-        if (isReplaced || (suspected && (unregistered || led.deleted || !session.isConnected()))) {
+        if (isReplaced || (suspected && (unregistered || led.deletedOrDenied || !session.isConnected()))) {
             return false;
         }
         boolean awaitsSuccessor = suspected
@@ -217,8 +220,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
         unread.forEach(led -> watched.add(led.path));
         Calls.then(
                 handle.sync(TopicZnode.PARENT)
-                        .thenCompose(
-                                synced -> Calls.pipeline(Calls.batches(unread), 1, some -> readBatch(handle, some))),
+                        .thenCompose(synced -> Calls.pipeline(unread, READS_IN_FLIGHT, led -> read(handle, led))),
                 done -> {
                     reading = false;
                     check();
@@ -230,14 +232,18 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
                 });
     }
 
-    private CompletableFuture<Void> readBatch(ZkHandle handle, List<Leadership> batch) {
-        return handle.readAndWatch(batch.stream().map(led -> led.path).toList(), watcher)
-                .thenAccept(found -> {
-                    for (int i = 0; i < batch.size(); i++) {
-                        Leadership led = batch.get(i);
-                        led.deleted = found.get(i).isEmpty();
-                        led.stored = found.get(i).flatMap(znode -> decode(led, znode));
+    private CompletableFuture<Void> read(ZkHandle handle, Leadership led) {
+        return handle.readAndWatch(List.of(led.path), watcher)
+                .exceptionallyCompose(thrown -> {
+                    if (!ZkFailure.of(thrown).is(Code.NOAUTH)) {
+                        return CompletableFuture.failedFuture(thrown);
                     }
+                    LOG.warn("This broker may not read {}, so it rejects writes there while it is suspected", led.path);
+                    return CompletableFuture.completedFuture(List.of(Optional.empty()));
+                })
+                .thenAccept(found -> {
+                    led.deletedOrDenied = found.getFirst().isEmpty();
+                    led.stored = found.getFirst().flatMap(znode -> decode(led, znode));
                 });
     }
 

@@ -7,6 +7,7 @@ import static io.regent.controller.loop.port.Standing.ControllerKind.UNKNOWN;
 import static io.regent.controller.zk.registry.WriteFence.COMMIT_WAIT_MS;
 import static io.regent.controller.zk.registry.WriteFence.SUCCESSOR_WAIT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.loop.port.Standing;
 import io.regent.controller.loop.port.Standing.ControllerKind;
@@ -16,13 +17,18 @@ import io.regent.metadata.Replicas;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.SimulatedZkEnvironment;
+import io.regent.zk.client.ZkFixture;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.Perms;
+import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -255,5 +261,26 @@ class WriteFenceTest {
         zk.get(controller.multi(List.of(Op.delete(PATH, -1))));
         store(1);
         assertBecomes(true);
+    }
+
+    /** The simulated ZooKeeper has no ACLs, so this test uses a real one. */
+    @Test
+    void aDeniedStateFencesOnlyItsOwnPartitionAndOnlyWhileTheReportsStand() throws Exception {
+        PartitionId denied = new PartitionId("denied", 0);
+        try (ZkFixture real = new ZkFixture().withRoots()) {
+            real.createTopic(PARTITION.topic(), "[1,2]", 1, "[1,2]");
+            real.createTopic(denied.topic(), "[1,2]", 1, "[1,2]");
+            real.admin.setACL(
+                    PartitionStateZnode.path(denied), Arrays.asList(new ACL(Perms.ADMIN, Ids.ANYONE_ID_UNSAFE)), -1);
+            ZkSession own = real.session("broker");
+            WriteFence guarded = new WriteFence(own, 1, () -> Map.of(PARTITION, 0, denied, 0));
+
+            own.thread().execute(() -> guarded.standingChanged(new Standing(true, OTHER_REGENT_NODE, Set.of())));
+            await().until(() ->
+                    !guarded.allowsWrites(denied, 0, Set.of(1, 2)) && guarded.allowsWrites(PARTITION, 0, Set.of(1, 2)));
+
+            own.thread().execute(() -> guarded.standingChanged(new Standing(false, OTHER_REGENT_NODE, Set.of())));
+            await().until(() -> guarded.allowsWrites(denied, 0, Set.of(1, 2)));
+        }
     }
 }

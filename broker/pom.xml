@@ -10,6 +10,11 @@
   <name>Regent :: broker</name>
   <description>A Kafka-compatible broker</description>
 
+  <properties>
+    <!-- Many of its tests wait for sockets and timeouts. -->
+    <test.forks>3</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

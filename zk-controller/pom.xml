@@ -12,7 +12,7 @@
 
   <properties>
     <!-- Most of its tests wait for sessions and heartbeats. -->
-    <test.forks>3</test.forks>
+    <test.forks>5</test.forks>
   </properties>
 
   <dependencies>

@@ -147,7 +147,7 @@ public final class SimWorld implements AutoCloseable {
     }
 
     private long randomTimeoutMs() {
-        return SHORTEST_SILENCE_MS + clock.chance(LONGEST_SILENCE_MS);
+        return (long) SHORTEST_SILENCE_MS + clock.chance(LONGEST_SILENCE_MS);
     }
 
     private void addNodes(int brokers, Mixture mixture) {

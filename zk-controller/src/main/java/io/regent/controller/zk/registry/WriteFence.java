@@ -108,7 +108,8 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
      */
     public boolean allowsWrites(PartitionId partition, int leaderEpoch, Set<Integer> isr) {
         Leadership led = doubted.get(partition);
-        return (led != null && led.leaderEpoch == leaderEpoch ? led.open : !suspected) || isr.size() == 1;
+        boolean isDoubted = led != null && led.leaderEpoch == leaderEpoch;
+        return (isDoubted ? led.open : !suspected) || isr.size() == 1;
     }
 
     /** The reports against this broker, the controller or the live brokers have changed. */
@@ -188,7 +189,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
     /** A role that arrives just after a suspicion may have been sent before it, so its state is watched too. */
     private void followRoles(long waitedMs) {
         Map<PartitionId, Integer> epochs = leaderEpochs.get();
-        for (Leadership led : doubted.values()) {
+        for (Leadership led : List.copyOf(doubted.values())) {
             if (epochs.getOrDefault(led.partition, -1) != led.leaderEpoch) {
                 doubted.remove(led.partition);
                 watched.remove(led.path);

@@ -6,6 +6,7 @@ import static io.regent.controller.election.fitness.Right.READ_TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.FakeAuthorizer.Right;
+import io.regent.common.net.HostResolver;
 import io.regent.controller.election.fitness.BrokerSurvey;
 import io.regent.controller.election.fitness.BrokerSurvey.Permission;
 import io.regent.controller.election.fitness.Fitness;
@@ -52,7 +53,8 @@ class BrokerSurveyTest {
 
     @AutoClose
     private final NettyTransport transport = new NettyTransport(
-            new LinkSettings(NODE, "PLAINTEXT", 30_000, 1 << 20, Optional.empty()), new Connector("PLAINTEXT"));
+            new LinkSettings(NODE, "PLAINTEXT", 30_000, 1 << 20, Optional.empty()),
+            new Connector("PLAINTEXT", HostResolver.SYSTEM));
 
     @BeforeAll
     static void start() throws Exception {

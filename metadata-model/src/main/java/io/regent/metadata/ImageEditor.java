@@ -46,15 +46,27 @@ public final class ImageEditor {
     private PMap<String, TopicImage> topics;
     private PMap<TopicId, String> topicNames;
     private PMap<Integer, PSet<String>> topicsByBroker;
-    private ClusterWideState ledger;
     private PMap<Integer, Optional<BrokerRegistration>> suspected;
     private PSet<Integer> shuttingDown;
     private PMap<Integer, PSet<PartitionId>> offlineReplicas;
     private final PartitionMap.Editor<LogComparison> comparisons;
     private LogComparisons.Ticks ticks;
 
-    /** Its comparisons are those of the base. */
-    private ReplicaKnowledge knowledge;
+    private PMap<String, TopicDeletion> deletions;
+    private RequestedReassignments reassignments;
+    private Map<String, String> brokerConfig;
+    private ZnodeCopy<ProducerIdBlock> producerIds;
+    private long producerIdFloor;
+    private ZnodeCopy<FinalizedFeatures> features;
+    private ProtocolLevel protocol;
+    private Operations operations;
+
+    private KnownBrokers knownBrokers;
+    private boolean isStored;
+    private MinIsrOverrides minIsr;
+    private RollCall rollCall;
+    private PSet<Integer> unreachable;
+    private PSet<Integer> avoided;
 
     /** A topic whose partitions are being edited. */
     private static final class OpenTopic {
@@ -89,11 +101,25 @@ public final class ImageEditor {
         this.topics = base.topics;
         this.topicNames = base.topicNames;
         this.topicsByBroker = base.topicsByBroker;
-        this.ledger = base.ledger;
         this.suspected = base.suspected;
         this.shuttingDown = base.shuttingDown;
         this.offlineReplicas = base.offlineReplicas;
-        this.knowledge = base.knowledge;
+
+        this.deletions = base.ledger.deletions();
+        this.reassignments = base.ledger.reassignments();
+        this.brokerConfig = base.ledger.brokerConfig();
+        this.producerIds = base.ledger.producerIds();
+        this.producerIdFloor = base.ledger.producerIdFloor();
+        this.features = base.ledger.features();
+        this.protocol = base.ledger.protocol();
+        this.operations = base.ledger.operations();
+
+        this.knownBrokers = base.knowledge.knownBrokers();
+        this.isStored = base.knowledge.isStored();
+        this.minIsr = base.knowledge.minIsr();
+        this.rollCall = base.knowledge.rollCall();
+        this.unreachable = base.knowledge.unreachable();
+        this.avoided = base.knowledge.avoided();
         this.comparisons = base.comparisons().running().edit();
         this.ticks = base.comparisons().ticks();
     }
@@ -138,18 +164,18 @@ public final class ImageEditor {
 
     /** Replaces the set of {@link ClusterImage#unreachable} brokers. */
     public ImageEditor setUnreachable(Set<Integer> brokerIds) {
-        knowledge = knowledge.withUnreachable(HashTreePSet.from(brokerIds));
+        unreachable = HashTreePSet.from(brokerIds);
         return this;
     }
 
     /** Replaces the set of {@link ClusterImage#avoided} brokers. */
     public ImageEditor setAvoided(Set<Integer> brokerIds) {
-        knowledge = knowledge.withAvoided(HashTreePSet.from(brokerIds));
+        avoided = HashTreePSet.from(brokerIds);
         return this;
     }
 
     public ImageEditor setRollCall(RollCall latest) {
-        knowledge = knowledge.withRollCall(latest);
+        rollCall = latest;
         return this;
     }
 
@@ -302,17 +328,18 @@ public final class ImageEditor {
      * @param isStored see {@link ClusterImage#storesHistory}
      */
     public ImageEditor loadKnownBrokers(KnownBrokers known, boolean isStored) {
-        knowledge = knowledge.withKnownBrokers(known, isStored);
+        this.knownBrokers = known;
+        this.isStored = isStored;
         return this;
     }
 
     public ImageEditor setKnownBrokers(KnownBrokers known) {
-        return loadKnownBrokers(known, knowledge.isStored());
+        return loadKnownBrokers(known, isStored);
     }
 
     /** The known brokers, edits included. */
     public KnownBrokers knownBrokers() {
-        return knowledge.knownBrokers();
+        return knownBrokers;
     }
 
     /** Sets the partition's running comparison, or ends it. */
@@ -337,38 +364,38 @@ public final class ImageEditor {
     }
 
     public ImageEditor setMinIsrOverrides(MinIsrOverrides overrides) {
-        knowledge = knowledge.withMinIsr(overrides);
+        minIsr = overrides;
         return this;
     }
 
     /** Sets the progress of a topic's deletion. */
     public ImageEditor putDeletion(String topic, TopicDeletion deletion) {
-        ledger = ledger.withDeletions(ledger.deletions().plus(topic, deletion));
+        deletions = deletions.plus(topic, deletion);
         touched(topic);
         return this;
     }
 
     /** Ends a topic's deletion. */
     public ImageEditor removeDeletion(String topic) {
-        ledger = ledger.withDeletions(ledger.deletions().minus(topic));
+        deletions = deletions.minus(topic);
         touched(topic);
         return this;
     }
 
     /** Replaces the content of {@code /admin/reassign_partitions}. */
     public ImageEditor setRequestedReassignments(RequestedReassignments orders) {
-        ledger = ledger.withReassignments(orders);
+        reassignments = orders;
         return this;
     }
 
     /** The content of {@code /admin/reassign_partitions}, edits included. */
     public RequestedReassignments requestedReassignments() {
-        return ledger.reassignments();
+        return reassignments;
     }
 
     /** Replaces the active controller's configuration in {@code /config/brokers}. */
     public ImageEditor setBrokerConfig(Map<String, String> config) {
-        ledger = ledger.withBrokerConfig(config);
+        brokerConfig = Map.copyOf(config);
         return this;
     }
 
@@ -377,40 +404,42 @@ public final class ImageEditor {
      * never falls.
      */
     public ImageEditor setProducerIds(ZnodeCopy<ProducerIdBlock> last) {
-        ledger = ledger.withProducerIds(last);
-        return this;
+        producerIds = last;
+        long lastId = last.content().orElse(ProducerIdBlock.NONE).last();
+        return raiseProducerIdFloor(lastId == Long.MAX_VALUE ? lastId : lastId + 1);
     }
 
     /** Raises the lowest producer id that may be allocated, as earlier terms have allocated the ids below. */
     public ImageEditor raiseProducerIdFloor(long floor) {
-        ledger = ledger.withProducerIdFloor(floor);
+        // The floor never falls: ids below it may be in use, even if the znode was removed.
+        producerIdFloor = Math.max(producerIdFloor, floor);
         return this;
     }
 
     /** Replaces the content of {@code /feature}. */
     public ImageEditor setFeatures(ZnodeCopy<FinalizedFeatures> features) {
-        ledger = ledger.withFeatures(features);
+        this.features = features;
         return this;
     }
 
     /** Sets the level of the inter-broker protocol that the controller keeps to. */
     public ImageEditor setProtocol(ProtocolLevel protocol) {
-        ledger = ledger.withProtocol(protocol);
+        this.protocol = protocol;
         return this;
     }
 
     public ImageEditor setOperations(Operations operations) {
-        ledger = ledger.withOperations(operations);
+        this.operations = operations;
         return this;
     }
 
     public Operations operations() {
-        return ledger.operations();
+        return operations;
     }
 
     /** Whether the topic's deletion was requested, edits included. */
     public boolean isBeingDeleted(String topic) {
-        return ledger.deletions().containsKey(topic);
+        return deletions.containsKey(topic);
     }
 
     /** The partition's state, edits included. */
@@ -467,11 +496,26 @@ public final class ImageEditor {
                 topics,
                 topicNames,
                 topicsByBroker,
-                ledger,
+                new ClusterWideState(
+                        deletions,
+                        reassignments,
+                        brokerConfig,
+                        producerIds,
+                        producerIdFloor,
+                        features,
+                        protocol,
+                        operations),
                 suspected,
                 shuttingDown,
                 offlineReplicas,
-                knowledge.withComparisons(new LogComparisons(comparisons.build(), ticks)));
+                new ReplicaKnowledge(
+                        knownBrokers,
+                        isStored,
+                        new LogComparisons(comparisons.build(), ticks),
+                        minIsr,
+                        rollCall,
+                        unreachable,
+                        avoided));
     }
 
     /** The difference between {@link #base} and {@link #image}. */

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -125,11 +126,7 @@ public final class PartitionSet {
 
     /** The set of these partitions. */
     public static PartitionSet of(PartitionId... partitions) {
-        Builder builder = builder();
-        for (PartitionId partition : partitions) {
-            builder.add(partition);
-        }
-        return builder.build();
+        return of(List.of(partitions));
     }
 
     /** The set of these partitions. */

@@ -36,11 +36,6 @@ public record PartitionState(
         return new PartitionState(leader, 0, isr, LeaderRecovery.RECOVERED, controllerEpoch, 0);
     }
 
-    /** The same state with another version of its znode. */
-    public PartitionState withVersion(int newVersion) {
-        return new PartitionState(leader, leaderEpoch, isr, recovery, controllerEpoch, newVersion);
-    }
-
     /** Whether the state znode exists and is readable. */
     public boolean exists() {
         return version >= 0;

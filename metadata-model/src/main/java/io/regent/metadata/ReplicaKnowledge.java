@@ -27,28 +27,4 @@ record ReplicaKnowledge(
             RollCall.NONE,
             HashTreePSet.empty(),
             HashTreePSet.empty());
-
-    ReplicaKnowledge withKnownBrokers(KnownBrokers known, boolean stored) {
-        return new ReplicaKnowledge(known, stored, comparisons, minIsr, rollCall, unreachable, avoided);
-    }
-
-    ReplicaKnowledge withComparisons(LogComparisons running) {
-        return new ReplicaKnowledge(knownBrokers, isStored, running, minIsr, rollCall, unreachable, avoided);
-    }
-
-    ReplicaKnowledge withMinIsr(MinIsrOverrides overrides) {
-        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, overrides, rollCall, unreachable, avoided);
-    }
-
-    ReplicaKnowledge withRollCall(RollCall latest) {
-        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, minIsr, latest, unreachable, avoided);
-    }
-
-    ReplicaKnowledge withUnreachable(PSet<Integer> brokerIds) {
-        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, minIsr, rollCall, brokerIds, avoided);
-    }
-
-    ReplicaKnowledge withAvoided(PSet<Integer> brokerIds) {
-        return new ReplicaKnowledge(knownBrokers, isStored, comparisons, minIsr, rollCall, unreachable, brokerIds);
-    }
 }

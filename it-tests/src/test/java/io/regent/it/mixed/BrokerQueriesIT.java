@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
+import io.regent.common.net.HostResolver;
 import io.regent.controller.core.decision.BrokerQuery;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
@@ -86,7 +87,7 @@ class BrokerQueriesIT {
     @AutoClose
     private final BrokerChannels link = new BrokerChannels(
             new LinkSettings(TERM.controllerId(), "PLAINTEXT", 30_000, 1 << 20, Optional.empty()),
-            new Connector("PLAINTEXT"));
+            new Connector("PLAINTEXT", HostResolver.SYSTEM));
 
     @Test
     void regentAndKafka3TellTheirStaticMinIsrAndWhereTheirLogsEnd() throws Exception {

@@ -60,12 +60,8 @@ public final class Controller {
     private final Maintenance maintenance;
     private final PlanExecutor plans;
 
-    /** @param term the term whose controller epoch the decisions carry */
-    public Controller(ControllerSettings settings, Term term) {
-        this(settings, term, OptionalInt.empty());
-    }
-
     /**
+     * @param term the term whose controller epoch the decisions carry
      * @param unregistered the id of the active controller if it is a controller-only node. Such a node gets metadata
      *     like a broker, since it serves clients
      */

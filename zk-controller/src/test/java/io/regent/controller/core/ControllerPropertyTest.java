@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -142,7 +143,7 @@ class ControllerPropertyTest {
         private void takeOver() {
             ControllerSettings settings =
                     new ControllerSettings(unclean, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.protocol());
-            controller = new Controller(settings, new Term(1, ++terms, terms));
+            controller = new Controller(settings, new Term(1, ++terms, terms), OptionalInt.empty());
             outstanding = new Outstanding();
             step(zooKeeper.takeover(observed()));
         }

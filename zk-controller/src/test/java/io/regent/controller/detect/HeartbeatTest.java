@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.netty.util.concurrent.Ticker;
+import io.regent.common.net.HostResolver;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.loop.port.PeerWatch;
@@ -75,7 +76,7 @@ class HeartbeatTest {
     }
 
     private void watch(String protocol, HeartbeatTimeouts timeouts) {
-        watch = new SocketPeerWatch(1, new Connector("INTERNAL"), timeouts);
+        watch = new SocketPeerWatch(1, new Connector("INTERNAL", HostResolver.SYSTEM), timeouts);
         watch.start(reports::add);
         watch.watch(List.of(peer(protocol)));
     }
@@ -110,7 +111,8 @@ class HeartbeatTest {
     @Test
     void silenceOutlastsANewRegistrationUntilThatResponds() throws Exception {
         try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(0, TIMEOUT_MS));
+            watch = new SocketPeerWatch(
+                    1, new Connector("INTERNAL", HostResolver.SYSTEM), new HeartbeatTimeouts(0, TIMEOUT_MS));
             watch.start(reports::add);
             watchBeside(healthy, 77);
             respond(acceptHeartbeat());
@@ -129,7 +131,8 @@ class HeartbeatTest {
     @Test
     void aSilentPeerThatAcceptsNoConnectionsIsNotReportedToHang() throws Exception {
         try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(0, TIMEOUT_MS));
+            watch = new SocketPeerWatch(
+                    1, new Connector("INTERNAL", HostResolver.SYSTEM), new HeartbeatTimeouts(0, TIMEOUT_MS));
             watch.start(reports::add);
             watchBeside(healthy, 77);
             Socket watched = acceptHeartbeat();
@@ -144,7 +147,8 @@ class HeartbeatTest {
     @Test
     void aNodeWithAStalledDiskAccusesNobodyUntilAWholeTimeoutAfterTheStall() throws Exception {
         try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(TIMEOUT_MS, TIMEOUT_MS));
+            watch = new SocketPeerWatch(
+                    1, new Connector("INTERNAL", HostResolver.SYSTEM), new HeartbeatTimeouts(TIMEOUT_MS, TIMEOUT_MS));
             watch.setStalled(true);
             watch.start(reports::add);
             watchBeside(healthy, 77);
@@ -267,7 +271,8 @@ class HeartbeatTest {
     @Tag("thorough")
     void aPeerIsReportedHoweverOftenItHangs() throws Exception {
         try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(TIMEOUT_MS, TIMEOUT_MS));
+            watch = new SocketPeerWatch(
+                    1, new Connector("INTERNAL", HostResolver.SYSTEM), new HeartbeatTimeouts(TIMEOUT_MS, TIMEOUT_MS));
             watch.start(reports::add);
             watchBeside(healthy, 77);
             respond(acceptHeartbeat());
@@ -315,7 +320,8 @@ class HeartbeatTest {
     @Test
     void aPeerThatStopsAnsweringIsReportedSilentUntilItAnswersAgain() throws Exception {
         try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(0, TIMEOUT_MS));
+            watch = new SocketPeerWatch(
+                    1, new Connector("INTERNAL", HostResolver.SYSTEM), new HeartbeatTimeouts(0, TIMEOUT_MS));
             watch.start(reports::add);
             watch.watch(List.of(
                     peer("PLAINTEXT"),
@@ -345,7 +351,7 @@ class HeartbeatTest {
 
     @Test
     void aWatchThatOnlyMeasuresReportsNothingAndLeavesOutItsOwnPause() throws Exception {
-        watch = new SocketPeerWatch(1, new Connector("INTERNAL"), new HeartbeatTimeouts(2_000, 0));
+        watch = new SocketPeerWatch(1, new Connector("INTERNAL", HostResolver.SYSTEM), new HeartbeatTimeouts(2_000, 0));
         PeerWatch measuring = watch.measuringOnly();
         measuring.start(reports::add);
         measuring.watch(List.of(peer("PLAINTEXT")));

@@ -34,7 +34,8 @@ class SocketPeerWatchTest {
     private static final int ACCEPT_TIMEOUT_MS = 10_000;
 
     private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
-    private final SocketPeerWatch watch = new SocketPeerWatch(1, new Connector("PLAINTEXT"), HeartbeatTimeouts.NONE);
+    private final SocketPeerWatch watch =
+            new SocketPeerWatch(1, new Connector("PLAINTEXT", HostResolver.SYSTEM), HeartbeatTimeouts.NONE);
 
     private ServerSocket server;
 

@@ -7,6 +7,7 @@ import static io.regent.controller.link.Fixtures.to1;
 import static io.regent.controller.link.Fixtures.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.common.net.HostResolver;
 import io.regent.controller.core.decision.Announcements;
 import io.regent.controller.core.decision.NewReplicas;
 import io.regent.controller.core.decision.Term;
@@ -49,7 +50,7 @@ class AbsentBrokerTest {
     @AutoClose
     private final BrokerChannels link = new BrokerChannels(
             new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()),
-            new Connector("PLAINTEXT"),
+            new Connector("PLAINTEXT", HostResolver.SYSTEM),
             network);
 
     @BeforeEach

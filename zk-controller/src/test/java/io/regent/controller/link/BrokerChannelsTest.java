@@ -90,7 +90,8 @@ class BrokerChannelsTest {
 
     private void open(int timeoutMs) {
         link = new BrokerChannels(
-                new LinkSettings(9, "PLAINTEXT", timeoutMs, 100_000_000, Optional.empty()), new Connector("PLAINTEXT"));
+                new LinkSettings(9, "PLAINTEXT", timeoutMs, 100_000_000, Optional.empty()),
+                new Connector("PLAINTEXT", HostResolver.SYSTEM));
         link.start(events::add);
     }
 
@@ -154,7 +155,7 @@ class BrokerChannelsTest {
     void aBrokerWithoutTheRequestsOfKafka3IsReportedAsOld() {
         link.close();
         Map<Integer, Boolean> isOld = new ConcurrentHashMap<>();
-        Connector connector = new Connector("PLAINTEXT");
+        Connector connector = new Connector("PLAINTEXT", HostResolver.SYSTEM);
         connector.onVersion(isOld::put);
         link = new BrokerChannels(
                 new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.empty()), connector);
@@ -170,7 +171,7 @@ class BrokerChannelsTest {
             BrokerRegistration controller = broker(9, -1, own.port());
             link = new BrokerChannels(
                     new LinkSettings(9, "PLAINTEXT", PATIENT_MS, 100_000_000, Optional.of(controller)),
-                    new Connector("PLAINTEXT"));
+                    new Connector("PLAINTEXT", HostResolver.SYSTEM));
             link.start(events::add);
             link.setLiveBrokers(TERM, List.of(registration));
             SortedMap<Integer, PartitionSet> metadata = new TreeMap<>();

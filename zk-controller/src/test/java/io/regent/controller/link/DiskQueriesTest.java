@@ -3,6 +3,7 @@ package io.regent.controller.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.common.net.HostResolver;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
 import io.regent.metadata.BrokerDisks;
@@ -30,7 +31,8 @@ class DiskQueriesTest {
 
     @AutoClose
     private final BrokerChannels link = new BrokerChannels(
-            new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()), new Connector("PLAINTEXT"));
+            new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()),
+            new Connector("PLAINTEXT", HostResolver.SYSTEM));
 
     @AutoClose
     private final FakeBroker broker = new FakeBroker();

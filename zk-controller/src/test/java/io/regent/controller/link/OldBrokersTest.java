@@ -7,6 +7,7 @@ import static io.regent.controller.link.Fixtures.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.common.net.HostResolver;
 import io.regent.controller.core.decision.StopReplica;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
@@ -58,7 +59,8 @@ class OldBrokersTest {
     @BeforeEach
     void start() throws IOException {
         link = new BrokerChannels(
-                new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()), new Connector("PLAINTEXT"));
+                new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()),
+                new Connector("PLAINTEXT", HostResolver.SYSTEM));
         link.start(events::add);
         broker = new FakeBroker();
         registration = broker(1, EPOCH, broker.port());

@@ -5,6 +5,7 @@ import static io.regent.controller.link.Fixtures.image;
 import static io.regent.controller.link.Fixtures.to1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.common.net.HostResolver;
 import io.regent.controller.core.decision.BrokerQuery;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
@@ -42,7 +43,7 @@ class QueryChannelTest {
     @AutoClose
     private final BrokerChannels link = new BrokerChannels(
             new LinkSettings(9, "PLAINTEXT", 30_000, 100_000_000, Optional.empty()),
-            new Connector("PLAINTEXT"),
+            new Connector("PLAINTEXT", HostResolver.SYSTEM),
             network);
 
     @BeforeEach

@@ -11,6 +11,7 @@ import io.regent.controller.loop.state.Candidacy;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PartitionSet;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,11 @@ class ControllerAnnouncementTest extends LoopFixture {
 
     @BeforeEach
     void start() {
-        start(NODE, Candidacy.ORDINARY, false, term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term)));
+        start(
+                NODE,
+                Candidacy.ORDINARY,
+                false,
+                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty())));
         deliver(new StoreEvent.SessionStarted());
     }
 

@@ -8,6 +8,7 @@ import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.Candidate;
 import io.regent.controller.loop.port.LinkEvent;
 import io.regent.controller.loop.port.StoreEvent;
@@ -56,7 +57,11 @@ class ControllerLoopTest extends LoopFixture {
         deliver(
                 new StoreEvent.Elected(term),
                 new StoreEvent.Loaded(
-                        term, ClusterImage.of(List.of(broker(1)), List.of(), Set.of()), new TreeMap<>(), List.of()));
+                        term,
+                        ClusterImage.of(List.of(broker(1)), List.of(), Set.of()),
+                        new TreeMap<>(),
+                        List.of(),
+                        StoredHistory.NONE));
     }
 
     private void becomeController() {
@@ -385,7 +390,7 @@ class ControllerLoopTest extends LoopFixture {
         deliver(new StoreEvent.SessionStarted(), new StoreEvent.Elected(FIRST));
         submit(1);
         assertThat(core().steps).isEmpty();
-        deliver(new StoreEvent.Loaded(FIRST, ClusterImage.EMPTY, new TreeMap<>(), List.of()));
+        deliver(new StoreEvent.Loaded(FIRST, ClusterImage.EMPTY, new TreeMap<>(), List.of(), StoredHistory.NONE));
         assertThat(core().steps).hasSize(2).element(0).isInstanceOf(Event.ClusterLoaded.class);
     }
 

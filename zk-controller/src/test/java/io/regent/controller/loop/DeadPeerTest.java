@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.detect.verdict.DeathReports;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.metadata.Assignment;
@@ -88,7 +89,9 @@ class DeadPeerTest extends PeerFixture {
                 new Assignment[] {Assignment.of(replicas)},
                 new PartitionState[] {PartitionState.first(1, replicas, 0)});
         ClusterImage image = ClusterImage.of(brokers(1, 2, 3), List.of(topic), Set.of());
-        deliver(new StoreEvent.Elected(TERM), new StoreEvent.Loaded(TERM, image, new TreeMap<>(), List.of()));
+        deliver(
+                new StoreEvent.Elected(TERM),
+                new StoreEvent.Loaded(TERM, image, new TreeMap<>(), List.of(), StoredHistory.NONE));
     }
 
     @Test

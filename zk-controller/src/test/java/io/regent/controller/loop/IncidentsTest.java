@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.core.incident.IncidentTracker;
 import io.regent.controller.core.incident.Sighting;
 import io.regent.controller.loop.port.PeerWatch;
@@ -68,7 +69,8 @@ class IncidentsTest extends PeerFixture {
                         TERM,
                         ClusterImage.of(brokers(registered), List.of(topic), Set.of()),
                         new TreeMap<>(),
-                        List.of()));
+                        List.of(),
+                        StoredHistory.NONE));
     }
 
     private void startAsController(boolean onlyObserves) {

@@ -10,6 +10,7 @@ import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.Candidate;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.loop.state.Candidacy;
@@ -97,7 +98,9 @@ class InvalidDecisionTest extends LoopFixture {
                     state, state
                 });
         ClusterImage loaded = ClusterImage.of(List.of(GivenBrokers.broker(1, 101)), List.of(topic), Set.of());
-        deliver(new StoreEvent.Elected(term), new StoreEvent.Loaded(term, loaded, new TreeMap<>(), List.of()));
+        deliver(
+                new StoreEvent.Elected(term),
+                new StoreEvent.Loaded(term, loaded, new TreeMap<>(), List.of(), StoredHistory.NONE));
     }
 
     private CompletableFuture<ControllerResponse> request() {

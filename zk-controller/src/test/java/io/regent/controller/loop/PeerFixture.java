@@ -3,6 +3,7 @@ package io.regent.controller.loop;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.detect.verdict.DeathReports;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.loop.state.Candidacy;
@@ -37,7 +38,11 @@ abstract class PeerFixture extends LoopFixture {
         deliver(
                 new StoreEvent.Elected(TERM),
                 new StoreEvent.Loaded(
-                        TERM, ClusterImage.of(brokers(registered), List.of(), Set.of()), new TreeMap<>(), List.of()));
+                        TERM,
+                        ClusterImage.of(brokers(registered), List.of(), Set.of()),
+                        new TreeMap<>(),
+                        List.of(),
+                        StoredHistory.NONE));
     }
 
     /** The live brokers of the core's last event about them. */

@@ -12,6 +12,7 @@ import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.loop.state.Candidacy;
 import io.regent.metadata.Assignment;
@@ -34,6 +35,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -60,7 +62,7 @@ class PlanPacerTest extends LoopFixture {
                 1,
                 Candidacy.ORDINARY,
                 false,
-                term -> observed(Core.of(new Controller(ControllerSettings.DEFAULTS, term))));
+                term -> observed(Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()))));
         int partitions = 300;
         Assignment[] assignments = new Assignment[partitions];
         PartitionState[] states = new PartitionState[partitions];
@@ -73,7 +75,9 @@ class PlanPacerTest extends LoopFixture {
                 List.of(TopicImage.of("orders", new TopicId(7, 7), Map.of(), 0, assignments, states)),
                 Set.of());
         deliver(new StoreEvent.SessionStarted());
-        deliver(new StoreEvent.Elected(TERM), new StoreEvent.Loaded(TERM, loaded, new TreeMap<>(), List.of()));
+        deliver(
+                new StoreEvent.Elected(TERM),
+                new StoreEvent.Loaded(TERM, loaded, new TreeMap<>(), List.of(), StoredHistory.NONE));
         pass(1_000);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.BrokerReachability;
 import io.regent.controller.election.PreferredTakeover;
 import io.regent.controller.loop.port.PeerWatch;
@@ -234,7 +235,7 @@ class PreferredControllerTest extends LoopFixture {
     private void becomeActive(Term term) {
         deliver(
                 new StoreEvent.Elected(term),
-                new StoreEvent.Loaded(term, ClusterImage.EMPTY, new TreeMap<>(), List.of()));
+                new StoreEvent.Loaded(term, ClusterImage.EMPTY, new TreeMap<>(), List.of(), StoredHistory.NONE));
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.loop.state.Candidacy;
 import io.regent.metadata.BrokerRegistration;
@@ -39,7 +40,7 @@ class RenewalTest extends LoopFixture {
         BrokerRegistration broker = GivenBrokers.broker(1, 101);
         ClusterImage image = ClusterImage.of(List.of(broker), List.of(), Set.of());
         deliver(new StoreEvent.Elected(term()));
-        deliver(new StoreEvent.Loaded(term(), image, new TreeMap<>(), List.of()));
+        deliver(new StoreEvent.Loaded(term(), image, new TreeMap<>(), List.of(), StoredHistory.NONE));
     }
 
     private Term term() {

@@ -25,6 +25,7 @@ import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -47,7 +48,7 @@ class SlowStoreTest extends LoopFixture {
             if (coreCannotBeMade) {
                 throw new IllegalStateException("no core");
             }
-            return Core.of(new Controller(ControllerSettings.DEFAULTS, term));
+            return Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()));
         });
         deliver(new StoreEvent.SessionStarted());
     }

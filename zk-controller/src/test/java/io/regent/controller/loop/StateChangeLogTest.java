@@ -10,6 +10,7 @@ import io.regent.controller.core.Controller;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.loop.state.Candidacy;
 import io.regent.metadata.Assignment;
@@ -20,6 +21,7 @@ import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -39,14 +41,20 @@ class StateChangeLogTest extends LoopFixture {
         lines.start();
         logger.addAppender(lines);
         logger.setLevel(Level.INFO);
-        start(1, Candidacy.ORDINARY, false, term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term)));
+        start(
+                1,
+                Candidacy.ORDINARY,
+                false,
+                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty())));
         Replicas replicas = Replicas.of(2, 1);
         Assignment[] assignments = {Assignment.of(replicas)};
         PartitionState[] states = {PartitionState.first(2, replicas, 4)};
         TopicImage topic = TopicImage.of("orders", new TopicId(1, 1), Map.of(), 0, assignments, states);
         ClusterImage loaded = ClusterImage.of(List.of(GivenBrokers.broker(1, 101)), List.of(topic), Set.of());
         deliver(new StoreEvent.SessionStarted());
-        deliver(new StoreEvent.Elected(TERM), new StoreEvent.Loaded(TERM, loaded, new TreeMap<>(), List.of()));
+        deliver(
+                new StoreEvent.Elected(TERM),
+                new StoreEvent.Loaded(TERM, loaded, new TreeMap<>(), List.of(), StoredHistory.NONE));
     }
 
     @AfterEach

@@ -13,6 +13,7 @@ import io.regent.controller.core.event.ControllerRequests.ElectionType;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Outcome;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.loop.port.LinkEvent;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.loop.state.Candidacy;
@@ -28,6 +29,7 @@ import io.regent.metadata.TopicImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +49,11 @@ class UncleanElectionRequestTest extends LoopFixture {
 
     @BeforeEach
     void requestElection() {
-        start(2, Candidacy.ORDINARY, false, term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term)));
+        start(
+                2,
+                Candidacy.ORDINARY,
+                false,
+                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty())));
         Assignment[] assignments = {Assignment.of(Replicas.of(1, 2, 3))};
         PartitionState[] states = {
             new PartitionState(PartitionState.NO_LEADER, 1, Replicas.of(1), LeaderRecovery.RECOVERED, 4, 1)
@@ -59,7 +65,7 @@ class UncleanElectionRequestTest extends LoopFixture {
         deliver(
                 new StoreEvent.SessionStarted(),
                 new StoreEvent.Elected(TERM),
-                new StoreEvent.Loaded(TERM, image, new TreeMap<>(), List.of()));
+                new StoreEvent.Loaded(TERM, image, new TreeMap<>(), List.of(), StoredHistory.NONE));
         commitAll();
         response = loop.submit(new ControllerRequests.ElectLeaders(ElectionType.UNCLEAN, Optional.empty()));
         run();

@@ -10,6 +10,7 @@ import com.yammer.metrics.core.MetricName;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.BrokerReachability;
 import io.regent.controller.election.BrokerSurveys;
 import io.regent.controller.election.NodeFitness;
@@ -110,7 +111,7 @@ class UnfitNodeTest extends LoopFixture {
         Term term = new Term(NODE, epoch, epoch);
         deliver(
                 new StoreEvent.Elected(term),
-                new StoreEvent.Loaded(term, ClusterImage.EMPTY, new TreeMap<>(), List.of()));
+                new StoreEvent.Loaded(term, ClusterImage.EMPTY, new TreeMap<>(), List.of(), StoredHistory.NONE));
         assertThat(loop.status().active()).isTrue();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.detect.verdict.AvoidedBrokers;
 import io.regent.controller.detect.verdict.FlappingNodes;
 import io.regent.controller.detect.verdict.PartialCuts;
@@ -95,7 +96,11 @@ class UnreliableNodeTest extends PeerFixture {
         deliver(
                 new StoreEvent.Elected(next),
                 new StoreEvent.Loaded(
-                        next, ClusterImage.of(brokers(1, 2, 3), List.of(), Set.of()), new TreeMap<>(), List.of()));
+                        next,
+                        ClusterImage.of(brokers(1, 2, 3), List.of(), Set.of()),
+                        new TreeMap<>(),
+                        List.of(),
+                        StoredHistory.NONE));
         pass(10_000);
         assertThat(loop.status().active()).isTrue();
     }
@@ -107,7 +112,11 @@ class UnreliableNodeTest extends PeerFixture {
             deliver(
                     new StoreEvent.Elected(term),
                     new StoreEvent.Loaded(
-                            term, ClusterImage.of(brokers(1, 2, 3), List.of(), Set.of()), new TreeMap<>(), List.of()));
+                            term,
+                            ClusterImage.of(brokers(1, 2, 3), List.of(), Set.of()),
+                            new TreeMap<>(),
+                            List.of(),
+                            StoredHistory.NONE));
             reports(Map.of(2, 1));
             pass(PartialCuts.CONFIRM_MS + BrokerReachability.HEAD_START_MS);
             reports(Map.of());

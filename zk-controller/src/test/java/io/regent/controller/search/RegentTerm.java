@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -65,7 +66,11 @@ record RegentTerm(Controller controller, ClusterImage image, List<BrokerQuery> q
                 .image();
         ControllerSettings settings =
                 new ControllerSettings(setup.unclean(), 1, (short) 1, true, 10, ProtocolLevel.NEWEST);
-        return new RegentTerm(new Controller(settings, term), ClusterImage.EMPTY, List.of(), OptionalLong.empty())
+        return new RegentTerm(
+                        new Controller(settings, term, OptionalInt.empty()),
+                        ClusterImage.EMPTY,
+                        List.of(),
+                        OptionalLong.empty())
                 .step(new Event.ClusterLoaded(
                         loaded,
                         new TreeMap<>(),

@@ -21,6 +21,7 @@ import io.regent.metadata.PlanHead;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode;
+import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,10 @@ final class RandomOperators {
         this.clock = world.clock();
         this.targets = targets;
         SimSession session = new SimSession(
-                world.zooKeeper(), new SimProcess(clock), new ZkSettings("simulated", 6_000, 60_000, 4), world::failed);
+                world.zooKeeper(),
+                new SimProcess(clock),
+                new ZkSettings("simulated", 6_000, 60_000, 4, ZkSecurity.NONE),
+                world::failed);
         session.open();
         this.znodes = new OperationZnodes(session);
     }

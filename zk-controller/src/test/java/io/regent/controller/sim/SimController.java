@@ -1,5 +1,6 @@
 package io.regent.controller.sim;
 
+import io.regent.common.net.HostResolver;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.transport.Connector;
@@ -72,7 +73,7 @@ public final class SimController {
                         1_000,
                         100_000_000,
                         node.role().isBroker() ? Optional.empty() : Optional.of(registration)),
-                new Connector("PLAINTEXT"),
+                new Connector("PLAINTEXT", HostResolver.SYSTEM),
                 new SimTransport(world, node));
         this.loop = new ControllerLoop(
                 new NodeSettings(

@@ -245,7 +245,13 @@ final class SimKafkaTerm {
             } else if (next.equals(state)) {
                 error = ErrorCode.INELIGIBLE_REPLICA;
             } else {
-                next = next.withVersion(state.version() + 1);
+                next = new PartitionState(
+                        next.leader(),
+                        next.leaderEpoch(),
+                        next.isr(),
+                        next.recovery(),
+                        next.controllerEpoch(),
+                        state.version() + 1);
                 ops.add(write(partition, state, next));
             }
         }

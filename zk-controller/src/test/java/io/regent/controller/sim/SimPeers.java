@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
+import io.regent.common.net.HostResolver;
 import io.regent.common.net.Route;
 import io.regent.controller.detect.SocketPeerWatch;
 import io.regent.controller.link.transport.Connector;
@@ -46,7 +47,7 @@ public final class SimPeers implements PeerWatch {
 
     private final class SimConnector extends Connector {
         SimConnector() {
-            super("PLAINTEXT");
+            super("PLAINTEXT", HostResolver.SYSTEM);
         }
 
         @Override

@@ -30,6 +30,7 @@ import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import java.util.List;
 import java.util.Optional;
@@ -201,8 +202,8 @@ public final class SimWorld implements AutoCloseable {
 
     private void makeRoots() {
         SimProcess tool = new SimProcess(clock);
-        SimSession session =
-                new SimSession(zooKeeper, tool, new ZkSettings("simulated", 6_000, 60_000, 4), this::failed);
+        SimSession session = new SimSession(
+                zooKeeper, tool, new ZkSettings("simulated", 6_000, 60_000, 4, ZkSecurity.NONE), this::failed);
         session.open();
         ClusterZnodes znodes = new ClusterZnodes(session);
         var made = znodes.createRoots()

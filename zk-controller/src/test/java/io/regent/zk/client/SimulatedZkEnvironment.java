@@ -33,7 +33,7 @@ public final class SimulatedZkEnvironment implements ZkEnvironment {
 
     @Override
     public ZkSession session(String name) {
-        return session(new ZkSettings("simulated", 10_000, 10_000, 4));
+        return session(new ZkSettings("simulated", 10_000, 10_000, 4, ZkSecurity.NONE));
     }
 
     /** Opens a session with these settings. */

@@ -54,7 +54,8 @@ class ZooKeeperSessionTest {
     void anUnreachableZooKeeperIsNamedInTheError() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String connect = "127.0.0.1:" + silent.getLocalPort() + "/kafka";
-            ZooKeeperSession session = zk.own(new ZooKeeperSession(new ZkSettings(connect, 2_000, 300, 10), "lost"));
+            ZooKeeperSession session =
+                    zk.own(new ZooKeeperSession(new ZkSettings(connect, 2_000, 300, 10, ZkSecurity.NONE), "lost"));
             assertThatThrownBy(session::connect)
                     .isInstanceOf(ZkUnreachableException.class)
                     .hasMessageContaining("zookeeper.connect=" + connect)

@@ -4,11 +4,11 @@ import io.regent.broker.log.manager.LogManagerSettings;
 import io.regent.controller.core.event.ErrorCode;
 import io.regent.controller.core.event.Outcome;
 import java.util.Map;
-import java.util.Properties;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
@@ -22,7 +22,7 @@ public record TopicConfigs(Supplier<LogManagerSettings> settings) {
 
     /** @throws ConfigException when an override is not valid */
     public LogConfig resolve(Map<String, String> overrides) {
-        return settings.get().topicConfig(properties(overrides));
+        return settings.get().topicConfig(Utils.mkProperties(overrides));
     }
 
     /** Validates the overrides of a new topic; a refusal names the key. */
@@ -54,7 +54,7 @@ public record TopicConfigs(Supplier<LogManagerSettings> settings) {
         // Without tiered storage, and in ZooKeeper mode.
         LogConfig.validate(
                 Map.of(),
-                properties(overrides),
+                Utils.mkProperties(overrides),
                 settings.get().defaultLogConfig().originals(),
                 false,
                 true);
@@ -62,11 +62,5 @@ public record TopicConfigs(Supplier<LogManagerSettings> settings) {
 
     private static Outcome refused(String why) {
         return Outcome.refused(ErrorCode.INVALID_CONFIG, why);
-    }
-
-    private static Properties properties(Map<String, String> overrides) {
-        Properties properties = new Properties();
-        properties.putAll(overrides);
-        return properties;
     }
 }

@@ -18,6 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,7 +98,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
                     topic);
             return untilKnown(topic);
         }
-        return properties(known.get());
+        return Utils.mkProperties(known.get());
     }
 
     /** The overrides for a log that is being created. They are provisional unless ZooKeeper responds promptly. */
@@ -113,8 +114,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
         if (!read.config.isDone()) {
             return new NewLogOverrides(untilKnown(topic), read.config.thenRunAsync(() -> applyLate(read), executor));
         }
-        return NewLogOverrides.of(
-                overridesAfter(read).map(TopicConfigFeed::properties).orElseGet(() -> untilKnown(topic)));
+        return NewLogOverrides.of(overridesAfter(read).map(Utils::mkProperties).orElseGet(() -> untilKnown(topic)));
     }
 
     /** Repeats the read for as long as ZooKeeper is unreachable. Each attempt lasts for the connection timeout. */
@@ -158,7 +158,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
     }
 
     private void applyLate(Read read) {
-        overridesAfter(read).ifPresent(overrides -> logs.updateConfig(read.topic, properties(overrides)));
+        overridesAfter(read).ifPresent(overrides -> logs.updateConfig(read.topic, Utils.mkProperties(overrides)));
     }
 
     /** Returns the overrides from a completed read, unless the cache has newer ones. */
@@ -175,7 +175,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
      */
     private Properties untilKnown(String topic) {
         cache.readLater(topic);
-        Properties properties = properties(cache.lastKnown(topic).orElse(Map.of()));
+        Properties properties = Utils.mkProperties(cache.lastKnown(topic).orElse(Map.of()));
         properties.putAll(DELETE_NOTHING);
         return properties;
     }
@@ -189,13 +189,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
 
     @Override
     public void configured(String topic, Map<String, String> overrides) {
-        logs.updateConfig(topic, properties(overrides));
+        logs.updateConfig(topic, Utils.mkProperties(overrides));
         LOG.info("Applied the configuration of topic {}: {}", topic, overrides);
-    }
-
-    private static Properties properties(Map<String, String> overrides) {
-        Properties properties = new Properties();
-        properties.putAll(overrides);
-        return properties;
     }
 }

@@ -10,11 +10,9 @@ import io.regent.zk.client.Znode;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
-import org.apache.zookeeper.common.PathUtils;
 
 /**
  * Reads and writes the offsets of old consumers that do not use a group coordinator. They are in a znode below
@@ -33,7 +31,8 @@ public final class ConsumerOffsetZnodes implements ZooKeeperOffsets {
     @Override
     public CompletableFuture<OptionalLong> read(String group, TopicPartition partition) {
         String path = path(group, partition);
-        return call(
+        return RetriedCall.call(
+                session,
                 path,
                 handle -> handle.read(path)
                         .thenApply(znode -> znode.map(Znode::data)
@@ -45,7 +44,7 @@ public final class ConsumerOffsetZnodes implements ZooKeeperOffsets {
     public CompletableFuture<Void> write(String group, TopicPartition partition, long offset) {
         String path = path(group, partition);
         byte[] data = Long.toString(offset).getBytes(StandardCharsets.UTF_8);
-        return call(path, handle -> set(handle, path, data));
+        return RetriedCall.call(session, path, handle -> set(handle, path, data));
     }
 
     private static CompletableFuture<Void> set(ZkHandle handle, String path, byte[] data) {
@@ -74,15 +73,5 @@ public final class ConsumerOffsetZnodes implements ZooKeeperOffsets {
 
     private static String path(String group, TopicPartition partition) {
         return "/consumers/" + group + "/offsets/" + partition.topic() + "/" + partition.partition();
-    }
-
-    /** @param path rejected if it is not a valid path in ZooKeeper */
-    private <T> CompletableFuture<T> call(String path, Function<ZkHandle, CompletableFuture<T>> call) {
-        try {
-            PathUtils.validatePath(path);
-        } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        return RetriedCall.call(session, call);
     }
 }

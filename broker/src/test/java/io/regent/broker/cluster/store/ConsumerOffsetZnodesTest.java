@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.TestCluster;
+import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.client.ZooKeeperSession;
 import java.nio.file.Path;
@@ -28,7 +29,8 @@ class ConsumerOffsetZnodesTest {
     @BeforeEach
     void start(@TempDir Path dir) throws Exception {
         cluster = new TestCluster(dir);
-        session = new ZooKeeperSession(new ZkSettings(cluster.zooKeeperConnect(), 10_000, 10_000, 10), "offsets");
+        session = new ZooKeeperSession(
+                new ZkSettings(cluster.zooKeeperConnect(), 10_000, 10_000, 10, ZkSecurity.NONE), "offsets");
         session.connect();
         offsets = new ConsumerOffsetZnodes(session);
     }

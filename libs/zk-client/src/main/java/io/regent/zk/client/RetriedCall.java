@@ -3,6 +3,7 @@ package io.regent.zk.client;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.zookeeper.common.PathUtils;
 
 /**
  * Repeats a call to ZooKeeper while its reply is lost, for a limited time. Only for calls that are harmless when they
@@ -35,6 +36,17 @@ public final class RetriedCall<T> {
         RetriedCall<T> retried = new RetriedCall<>(session, call);
         session.thread().execute(retried::attempt);
         return retried.result;
+    }
+
+    /** As {@link #call(ZkSession, Function)}, but the future fails at once if the path is not valid in ZooKeeper. */
+    public static <T> CompletableFuture<T> call(
+            ZkSession session, String path, Function<ZkHandle, CompletableFuture<T>> call) {
+        try {
+            PathUtils.validatePath(path);
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return call(session, call);
     }
 
     private void attempt() {

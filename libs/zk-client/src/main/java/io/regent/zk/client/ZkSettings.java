@@ -29,10 +29,6 @@ public record ZkSettings(
     /** ZooKeeper rounds a session's expiry up to its next tick, and ticks are 2 or 3 seconds long. */
     private static final long EXPIRY_MARGIN_MS = 4_000;
 
-    public ZkSettings(String connect, int sessionTimeoutMs, int connectionTimeoutMs, int maxInFlight) {
-        this(connect, sessionTimeoutMs, connectionTimeoutMs, maxInFlight, ZkSecurity.NONE);
-    }
-
     public ZkSettings(
             String connect, int sessionTimeoutMs, int connectionTimeoutMs, int maxInFlight, ZkSecurity security) {
         this(connect, sessionTimeoutMs, connectionTimeoutMs, maxInFlight, DEFAULT_MAX_WATCHED_WRITES, security);

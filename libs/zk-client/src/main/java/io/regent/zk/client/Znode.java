@@ -16,11 +16,6 @@ import org.apache.zookeeper.data.Stat;
 @SuppressWarnings("ArrayRecordComponent")
 public record Znode(String path, byte[] data, int version, long czxid, long owner, long changedAt, long createdMs) {
 
-    /** A znode that has not changed since it was created. */
-    public Znode(String path, byte[] data, int version, long czxid, long owner) {
-        this(path, data, version, czxid, owner, czxid, 0);
-    }
-
     static Znode of(String path, byte[] data, Stat stat) {
         return new Znode(
                 path,

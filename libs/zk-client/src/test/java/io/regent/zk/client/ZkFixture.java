@@ -139,7 +139,7 @@ public final class ZkFixture implements AutoCloseable {
 
     public ZooKeeperSession session(String name, String connect, int timeoutMs) {
         ZooKeeperSession session = own(new ZooKeeperSession(
-                new ZkSettings(connect, timeoutMs, 10_000, ZkSettings.DEFAULT_MAX_IN_FLIGHT), name));
+                new ZkSettings(connect, timeoutMs, 10_000, ZkSettings.DEFAULT_MAX_IN_FLIGHT, ZkSecurity.NONE), name));
         session.connect();
         return session;
     }

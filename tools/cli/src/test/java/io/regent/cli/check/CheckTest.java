@@ -35,6 +35,7 @@ import io.regent.testing.TestPorts;
 import io.regent.zk.client.ReadOnlySession;
 import io.regent.zk.client.RetriedCall;
 import io.regent.zk.client.ZkHandle;
+import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.client.Znode;
 import java.io.IOException;
@@ -420,11 +421,13 @@ class CheckTest {
     @Test
     void aLongLoadShowsItsProgressAndEndsWhenNothingIsRead() {
         Reads reads = new Reads();
-        reads.read(new Znode("/one", null, 0, 0, 0));
+        reads.read(new Znode("/one", null, 0, 0, 0, 0, 0));
         List<String> progress = new ArrayList<>();
 
         assertThatThrownBy(() -> reads.await(
-                        new CompletableFuture<>(), new ZkSettings(cluster.connect(), 1, 1, 1), progress::add))
+                        new CompletableFuture<>(),
+                        new ZkSettings(cluster.connect(), 1, 1, 1, ZkSecurity.NONE),
+                        progress::add))
                 .hasMessageContaining("no response from ZooKeeper");
         assertThat(progress).containsExactly("  1 znodes read");
     }
@@ -437,8 +440,8 @@ class CheckTest {
                 handle -> handle.set("/admin", null, -1).thenApply(done -> done),
                 handle ->
                         handle.multi(List.of(Op.delete(FeatureZnode.PATH, -1))).thenApply(done -> done));
-        try (ReadOnlySession session =
-                ReadOnlySession.open(new ZkSettings(cluster.connect(), 60_000, 60_000, 1), new Reads())) {
+        try (ReadOnlySession session = ReadOnlySession.open(
+                new ZkSettings(cluster.connect(), 60_000, 60_000, 1, ZkSecurity.NONE), new Reads())) {
             writes.forEach(write ->
                     assertThatThrownBy(RetriedCall.call(session, write)::join).hasMessageContaining("NOTREADONLY"));
         }

@@ -1,6 +1,7 @@
 package io.regent.lab.report;
 
 import io.regent.admin.common.Home;
+import io.regent.admin.common.Shell;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -23,8 +24,6 @@ public record Invocation(String command, Instant started, String machine, String
             row("machine", "Machine", Invocation::machine),
             row("version", "Regent version", Invocation::version));
 
-    private static final Pattern PLAIN_WORD = Pattern.compile("[\\w@%+=:,./-]+");
-
     /** Settings whose values are hidden, because reports get shared. */
     private static final Pattern SECRET = Pattern.compile("(?is)((?:password|secret|jaas\\.config|\\.key)=).*");
 
@@ -33,16 +32,12 @@ public record Invocation(String command, Instant started, String machine, String
         var system = ManagementFactory.getOperatingSystemMXBean();
         return new Invocation(
                 Stream.concat(Stream.of(Home.command()), arguments.stream())
-                        .map(word -> quoted(SECRET.matcher(word).replaceFirst("$1[hidden]")))
+                        .map(word -> Shell.quoted(SECRET.matcher(word).replaceFirst("$1[hidden]")))
                         .collect(Collectors.joining(" ")),
                 Instant.now().truncatedTo(ChronoUnit.SECONDS),
                 system.getAvailableProcessors() + " cores, " + system.getName() + " " + system.getVersion() + ", JDK "
                         + Runtime.version(),
                 Objects.requireNonNullElse(Invocation.class.getPackage().getImplementationVersion(), "unknown"));
-    }
-
-    private static String quoted(String word) {
-        return PLAIN_WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
     private static Row<Invocation> row(String key, String label, Function<Invocation, String> text) {

@@ -52,10 +52,6 @@ public class Connector {
     private volatile VersionListener versionListener = (brokerId, isBeforeKafka3) -> {};
 
     /** @param listenerName the brokers' listener to connect to: the control plane's, or the inter-broker listener */
-    public Connector(String listenerName) {
-        this(listenerName, HostResolver.SYSTEM);
-    }
-
     public Connector(String listenerName, HostResolver resolver) {
         this(listenerName, resolver, ConnectionSecurity.PLAINTEXT);
     }

@@ -42,11 +42,6 @@ public sealed interface StoreEvent {
             StoredHistory history)
             implements StoreEvent {
 
-        /** A cluster of which no earlier term has stored anything. */
-        public Loaded(Term term, ClusterImage image, SortedMap<String, TopicId> newIds, List<String> unreadable) {
-            this(term, image, newIds, unreadable, StoredHistory.NONE);
-        }
-
         /**
          * The first event of the term.
          *

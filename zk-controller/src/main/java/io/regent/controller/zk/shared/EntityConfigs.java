@@ -22,11 +22,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
-import org.apache.zookeeper.common.PathUtils;
 
 /**
  * Reads, changes and watches configuration overrides in ZooKeeper, over the node's session.
@@ -51,7 +49,10 @@ public final class EntityConfigs {
 
     /** The overrides of one entity; empty if there are none. */
     public CompletableFuture<Map<String, String>> read(EntityType type, String name) {
-        return call(path(type, name), handle -> handle.read(path(type, name)).thenApply(ClusterZnodes::config));
+        return RetriedCall.call(
+                session,
+                path(type, name),
+                handle -> handle.read(path(type, name)).thenApply(ClusterZnodes::config));
     }
 
     /**
@@ -92,7 +93,8 @@ public final class EntityConfigs {
         String entity = wanted.path().substring(ConfigZnode.ROOT.length() + 1);
         var notification =
                 new ZnodeLayout.Notification(ConfigChangeZnode.SEQUENCE_PATH, ConfigChangeZnode.encode(entity));
-        return call(
+        return RetriedCall.call(
+                session,
                 wanted.path(),
                 handle -> new NotifiedWrite(session, handle, wanted.path(), notification)
                         .run(() -> attempt(handle, wanted)));
@@ -219,15 +221,5 @@ public final class EntityConfigs {
 
     private static String path(EntityType type, String name) {
         return ConfigZnode.path(type, name);
-    }
-
-    /** @param path rejected if it is not a valid path in ZooKeeper */
-    private <T> CompletableFuture<T> call(String path, Function<ZkHandle, CompletableFuture<T>> call) {
-        try {
-            PathUtils.validatePath(path);
-        } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        return RetriedCall.call(session, call);
     }
 }

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,7 +42,8 @@ class LargePlanTest {
     private static final int BROKERS = 110;
     private static final int DEAD = 5_000;
 
-    private final Controller controller = new Controller(ControllerSettings.DEFAULTS, Scenario.TERM);
+    private final Controller controller =
+            new Controller(ControllerSettings.DEFAULTS, Scenario.TERM, OptionalInt.empty());
     private final List<Move> moves = new ArrayList<>();
     private ClusterImage image;
 

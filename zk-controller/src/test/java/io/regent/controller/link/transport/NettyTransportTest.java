@@ -3,6 +3,7 @@ package io.regent.controller.link.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.regent.common.net.HostResolver;
 import io.regent.controller.core.GivenBrokers;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,7 +24,7 @@ class NettyTransportTest {
     void aCloseWhileTheLoopsRunTasksEndsAllConnections() throws Exception {
         NettyTransport transport = new NettyTransport(
                 new LinkSettings(1, "PLAINTEXT", REQUEST_TIMEOUT_MS, 100_000_000, Optional.empty()),
-                new Connector("PLAINTEXT"));
+                new Connector("PLAINTEXT", HostResolver.SYSTEM));
         try (ServerSocket broker = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             broker.setSoTimeout(TIMEOUT_MS);
             var unused = transport.survey(GivenBrokers.broker(2, 1, GivenBrokers.plaintext(broker.getLocalPort())));

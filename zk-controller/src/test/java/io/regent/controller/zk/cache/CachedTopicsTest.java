@@ -28,7 +28,7 @@ class CachedTopicsTest {
     private final CachedTopics cached = new CachedTopics(badZnodes, new DirtyZnodes(), () -> new TopicId(1, ++lastId));
 
     private static Optional<Znode> znode(String path, String data) {
-        return Optional.of(new Znode(path, data.getBytes(StandardCharsets.UTF_8), 0, 1, 0));
+        return Optional.of(new Znode(path, data.getBytes(StandardCharsets.UTF_8), 0, 1, 0, 1, 0));
     }
 
     private void readTopic(String data) {
@@ -76,7 +76,7 @@ class CachedTopicsTest {
     @Test
     void anEqualZnodeOfAnotherTransactionIsAnotherTopic() {
         byte[] data = "{\"version\":1,\"partitions\":{\"0\":[1],\"1\":[1]}}".getBytes(StandardCharsets.UTF_8);
-        Znode replaced = new Znode(TopicZnode.path("orders"), data, 0, 2, 0);
+        Znode replaced = new Znode(TopicZnode.path("orders"), data, 0, 2, 0, 2, 0);
 
         assertThat(cached.topicsRead(
                         List.of("orders"), List.of(Optional.of(replaced), Optional.empty()), Set.of(), Map.of()))

@@ -12,6 +12,7 @@ import io.regent.metadata.SilenceDay;
 import io.regent.metadata.SilenceDay.Silence;
 import io.regent.metadata.znode.SilenceDayZnode;
 import io.regent.metadata.znode.SilenceDayZnode.Name;
+import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.client.ZnodeAcls;
 import java.time.LocalDate;
@@ -31,7 +32,10 @@ class SilenceRecorderTest {
     private final SimClock clock = new SimClock(1);
     private final SimZooKeeper zooKeeper = new SimZooKeeper(clock);
     private final SimSession session = new SimSession(
-            zooKeeper, new SimProcess(clock), new ZkSettings("simulated", 18_000, 60_000, 4), failure -> {
+            zooKeeper,
+            new SimProcess(clock),
+            new ZkSettings("simulated", 18_000, 60_000, 4, ZkSecurity.NONE),
+            failure -> {
                 throw failure;
             });
     private final SilenceMeter meter = new SilenceMeter(1, 500);

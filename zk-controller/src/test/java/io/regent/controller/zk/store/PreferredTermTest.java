@@ -3,6 +3,7 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.common.net.HostResolver;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.link.BrokerChannels;
@@ -94,7 +95,8 @@ class PreferredTermTest {
                 new NodeSettings(id, candidacy, onlyRules, ControllerSettings.DEFAULTS, false, 300_000, false, false),
                 new ZkStore(session, id, registrar::isRegistered),
                 new BrokerChannels(
-                        new LinkSettings(id, speaksTo, 5_000, 100_000_000, unregistered), new Connector(speaksTo)),
+                        new LinkSettings(id, speaksTo, 5_000, 100_000_000, unregistered),
+                        new Connector(speaksTo, HostResolver.SYSTEM)),
                 PeerWatch.NONE));
         controller.start();
         return new Node(session, controller, listener);

@@ -1,5 +1,6 @@
 package io.regent.controller.zk.store;
 
+import io.regent.common.net.HostResolver;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.event.ControllerRequests;
@@ -51,7 +52,7 @@ record TestNode(
                 new ZkStore(session, id, registrar::isRegistered),
                 new BrokerChannels(
                         new LinkSettings(id, "PLAINTEXT", 5_000, 100_000_000, Optional.empty()),
-                        new Connector("PLAINTEXT")),
+                        new Connector("PLAINTEXT", HostResolver.SYSTEM)),
                 PeerWatch.NONE));
         controller.start();
         return new TestNode(id, session, registrar, controller, broker);

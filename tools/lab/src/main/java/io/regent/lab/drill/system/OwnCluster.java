@@ -181,7 +181,7 @@ public final class OwnCluster implements ClusterUnderTest {
         }
     }
 
-    private static List<Integer> freePorts(int count) {
+    static List<Integer> freePorts(int count) {
         try {
             return FreePorts.free(count);
         } catch (IOException e) {

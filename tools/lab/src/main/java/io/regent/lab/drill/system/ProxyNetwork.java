@@ -1,7 +1,5 @@
 package io.regent.lab.drill.system;
 
-import io.regent.admin.common.CommandFailure;
-import io.regent.local.FreePorts;
 import io.regent.local.cluster.ClusterState;
 import io.regent.local.cluster.NodeName;
 import java.io.DataInputStream;
@@ -58,8 +56,9 @@ final class ProxyNetwork implements Network {
             String protocol) {
         this.protocol = protocol;
         int nodes = state.brokerPorts().size();
-        this.ports = free(nodes * (3 * nodes + 1 + state.zooKeeperPorts().size())
-                        + 2 * hostedServers.size() * hostedServers.size())
+        this.ports = OwnCluster.freePorts(
+                        nodes * (3 * nodes + 1 + state.zooKeeperPorts().size())
+                                + 2 * hostedServers.size() * hostedServers.size())
                 .iterator();
         connect(hostedServers);
         state.brokerPorts().forEach((id, port) -> settings.put(id, listeners(id, port, state)));
@@ -77,14 +76,6 @@ final class ProxyNetwork implements Network {
                 own.put("controller.quorum.voters", votersFor(id, controllerPorts));
             }
         });
-    }
-
-    private static List<Integer> free(int count) {
-        try {
-            return FreePorts.free(count);
-        } catch (IOException e) {
-            throw new CommandFailure(e.getMessage(), e);
-        }
     }
 
     private Map<String, String> listeners(int broker, int clientPort, ClusterState state) {

@@ -17,6 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.StopReplicaRequest;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Responds to a controller's requests as a broker of Kafka 3.9 does, and passes the partition states on.
@@ -127,10 +128,7 @@ final class ControlRequestResponder {
     }
 
     private static byte[] bytes(ApiMessage message, short version) {
-        ByteBuffer buffer = MessageUtil.toByteBuffer(message, version);
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.get(bytes);
-        return bytes;
+        return Utils.toArray(MessageUtil.toByteBuffer(message, version));
     }
 
     private static ByteBuffer reply(int correlationId, boolean flexibleHeader, byte[] body) {

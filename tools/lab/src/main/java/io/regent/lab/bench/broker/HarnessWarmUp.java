@@ -9,7 +9,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -26,6 +25,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.LeaderAndIsrRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Sends the states of a cluster to a simulated broker many times before anything is measured, so that the JIT compiles
@@ -89,11 +89,8 @@ public final class HarnessWarmUp {
     }
 
     private static byte[] frame(ApiKeys key, AbstractRequest request) {
-        ByteBuffer frame =
-                request.serializeWithHeader(new RequestHeader(key, request.version(), "warm-up", CONTROLLER));
-        byte[] bytes = new byte[frame.remaining()];
-        frame.get(bytes);
-        return bytes;
+        return Utils.toArray(
+                request.serializeWithHeader(new RequestHeader(key, request.version(), "warm-up", CONTROLLER)));
     }
 
     private LeaderAndIsrRequest leaderAndIsr() {

@@ -98,8 +98,10 @@
     <palantir.version>2.102.0</palantir.version>
     <!-- Most tests end before the optimizing compiler would pay. The broker's tests of concurrent code also run with it. -->
     <test.jvm.tuning>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.tuning>
-    <!-- How many JVMs run the tests of a module side by side. Each loads and compiles the same classes, so more pay only where tests wait. -->
-    <test.forks>1</test.forks>
+    <!-- How many JVMs run the tests of a module side by side. Each loads and compiles the same classes, so at the first level only
+         the large modules have two. Thorough tests mostly wait, and get more. -->
+    <first.level.forks>1</first.level.forks>
+    <test.forks>${first.level.forks}</test.forks>
     <!-- The time limits end a test that hangs. No test stops the machine, so ZooKeeper need not wait for its disk. -->
     <test.jvm.args>-Dregent.no.warm.up=true -Dzookeeper.forceSync=no -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
     <!-- The level of tests that runs, as an expression of tags. Each test is in exactly one level: docs/development/testing.md. -->
@@ -638,12 +640,12 @@
   </build>
 
   <profiles>
-    <!-- The second level, which .ci/run runs after the first: the tests that start brokers or a browser, and larger searches. -->
+    <!-- The second level, which .ci/run runs after the first: the tests that start brokers, ZooKeeper or a browser, and larger searches. -->
     <profile>
       <id>thorough</id>
       <properties>
         <test.level>thorough &amp; !long</test.level>
-        <test.forks>3</test.forks>
+        <test.forks>4</test.forks>
         <production.compiler.phase>test</production.compiler.phase>
         <test.archive>true</test.archive>
       </properties>

@@ -11,8 +11,7 @@
   <description>A Kafka-compatible broker</description>
 
   <properties>
-    <!-- Many of its tests wait for sockets and timeouts. -->
-    <test.forks>3</test.forks>
+    <first.level.forks>2</first.level.forks>
   </properties>
 
   <dependencies>

@@ -11,8 +11,7 @@
   <description>The controller</description>
 
   <properties>
-    <!-- Most of its tests wait for sessions and heartbeats. -->
-    <test.forks>5</test.forks>
+    <first.level.forks>2</first.level.forks>
   </properties>
 
   <dependencies>

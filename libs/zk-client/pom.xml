@@ -11,11 +11,6 @@
   <name>Regent :: zk-client</name>
   <description>ZooKeeper as Regent uses it: sessions, watches, security and shared values</description>
 
-  <properties>
-    <!-- Its tests wait for sessions. -->
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

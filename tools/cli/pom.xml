@@ -11,6 +11,10 @@
   <name>Regent :: cli</name>
   <description>The regent command</description>
 
+  <properties>
+    <first.level.forks>2</first.level.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

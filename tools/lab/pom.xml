@@ -12,6 +12,10 @@
   <description>Drills, comparisons and benchmarks</description>
 
   <!-- The jar is loaded on top of the class path of cli, so its manifest has to name any other library. -->
+  <properties>
+    <first.level.forks>2</first.level.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

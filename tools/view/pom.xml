@@ -11,6 +11,10 @@
   <name>Regent :: view</name>
   <description>Monitoring: metrics, health, the live page</description>
 
+  <properties>
+    <first.level.forks>2</first.level.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.zookeeper.client.ConnectStringParser;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The connect string names two servers, and only one of them holds the cluster. */
+@Tag("thorough")
 class WrongServerTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import org.apache.curator.test.TestingServer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class ZooKeeperReachabilityTest {
     @Test
     void aZooKeeperThatHangsIsUnreachableBeforeTheSessionNotices() throws Exception {

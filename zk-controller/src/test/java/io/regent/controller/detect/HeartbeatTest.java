@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The peer is a plain server socket: its kernel accepts connections, and the test decides whether it responds. */
+@Tag("thorough")
 class HeartbeatTest {
 
     private static final int PATIENCE_MS = 10_000;
@@ -268,7 +269,6 @@ class HeartbeatTest {
 
     /** A broker with a stalled disk keeps its session, so nothing else would ever replace it. */
     @Test
-    @Tag("thorough")
     void aPeerIsReportedHoweverOftenItHangs() throws Exception {
         try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             watch = new SocketPeerWatch(

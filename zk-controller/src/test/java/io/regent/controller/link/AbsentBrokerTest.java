@@ -29,9 +29,11 @@ import org.apache.kafka.common.requests.LeaderAndIsrRequest;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the channels send to a broker that is suspected, cannot be reached, or registers again. */
+@Tag("thorough")
 class AbsentBrokerTest {
 
     private static final Term TERM = new Term(9, 5, 5);

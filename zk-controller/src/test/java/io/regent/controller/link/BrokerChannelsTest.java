@@ -63,8 +63,10 @@ import org.apache.kafka.common.requests.UpdateMetadataResponse;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class BrokerChannelsTest {
 
     private static final Term TERM = new Term(9, 5, 5);

@@ -34,12 +34,14 @@ import org.apache.kafka.common.requests.StopReplicaRequest;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests to brokers before Kafka 3.0, and to those with an old inter-broker protocol. */
+@Tag("thorough")
 class OldBrokersTest {
 
     private static final Term TERM = new Term(9, 5, 5);

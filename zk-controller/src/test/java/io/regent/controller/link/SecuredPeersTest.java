@@ -35,12 +35,14 @@ import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The failure detector on a secured listener. Node 2 is watched; node 3 gets no heartbeats, so that node 2 can be
  * reported.
  */
+@Tag("thorough")
 class SecuredPeersTest {
     private static final long SILENCE_MS = 600;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -25,9 +25,11 @@ import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connecting to ZooKeeper, and the znodes that a broker uses over the session. */
+@Tag("thorough")
 class ZooKeeperSessionTest {
 
     private ZkFixture zk;

@@ -10,8 +10,10 @@ import java.util.Map;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class StoredAclAuthorizerTest {
     @Test
     void aDeniedParentFailsTheStartWithItsPath() throws Exception {

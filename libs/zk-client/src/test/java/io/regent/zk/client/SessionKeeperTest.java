@@ -16,9 +16,11 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What ends a session, and what does not. */
+@Tag("thorough")
 class SessionKeeperTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands against the znodes of a cluster whose controller is not Regent's. */
+@Tag("thorough")
 class ForeignControllerTest {
 
     @Test

@@ -33,9 +33,11 @@ import javax.management.ObjectName;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a standby has cached when it takes over, and which changes of topics the active controller gets. */
+@Tag("thorough")
 class TopicCacheTest extends LossyStore {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

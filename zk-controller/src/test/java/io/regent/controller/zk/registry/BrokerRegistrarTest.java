@@ -20,8 +20,10 @@ import java.util.concurrent.TimeoutException;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class BrokerRegistrarTest {
 
     private static final String PATH = "/brokers/ids/1";

@@ -17,8 +17,10 @@ import java.util.Set;
 import org.apache.zookeeper.AddWatchMode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class SilenceReporterTest {
 
     private static final PeerWatch.Silent BROKER_2 = new PeerWatch.Silent(2, false);

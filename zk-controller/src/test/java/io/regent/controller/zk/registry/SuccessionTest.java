@@ -26,11 +26,13 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A process registers under an id that another one has held. All of them advertise the same address. */
+@Tag("thorough")
 class SuccessionTest {
 
     private static final BrokerRegistration BROKER =

@@ -31,6 +31,7 @@ import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The fence of broker 1, which leads a partition with the ISR 1, 2. The time is virtual. */
@@ -264,6 +265,7 @@ class WriteFenceTest {
     }
 
     /** The simulated ZooKeeper has no ACLs, so this test uses a real one. */
+    @Tag("thorough")
     @Test
     void aDeniedStateFencesOnlyItsOwnPartitionAndOnlyWhileTheReportsStand() throws Exception {
         PartitionId denied = new PartitionId("denied", 0);

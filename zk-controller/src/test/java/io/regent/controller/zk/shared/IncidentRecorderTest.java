@@ -11,8 +11,10 @@ import io.regent.metadata.znode.IncidentsZnode;
 import io.regent.zk.client.ZkFixture;
 import io.regent.zk.client.ZkSession;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class IncidentRecorderTest {
     /** A recorder that has an election to store. */
     private static IncidentRecorder elected(ZkSession session) {

@@ -20,9 +20,11 @@ import org.apache.kafka.common.requests.LeaderAndIsrRequest;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the active controller handles the znodes that tools and brokers write for it. Over a real ZooKeeper. */
+@Tag("thorough")
 class AdminZnodesTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

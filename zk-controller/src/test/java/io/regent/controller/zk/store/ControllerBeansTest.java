@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Dashboards find the controller's beans under Kafka's own names. */
+@Tag("thorough")
 class ControllerBeansTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

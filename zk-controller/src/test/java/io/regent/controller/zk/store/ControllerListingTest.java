@@ -14,9 +14,11 @@ import java.util.Set;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Node 9 is only a controller, and active. Broker 1 is of Kafka 2.8, in rack a. */
+@Tag("thorough")
 class ControllerListingTest {
     private static final String LISTING = "/brokers/ids/9";
     private static final BrokerRegistration SELF = GivenBrokers.broker(9, -1, GivenBrokers.plaintext(9099));

@@ -15,12 +15,14 @@ import java.util.concurrent.Callable;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Garbage in each kind of znode that the controller reads: it is counted, does not affect the term or other topics, and
  * is read again once repaired (KAFKA-9478, and two defects of Kafka 3.9.2).
  */
+@Tag("thorough")
 class CorruptZnodesTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -12,9 +12,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A whole node with its own threads: that of its session, and that of the controller. */
+@Tag("thorough")
 class ExpiryUnderLoadTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -19,9 +19,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Calls that took effect although their reply was lost. */
+@Tag("thorough")
 class LostReplyTest extends LossyStore {
 
     private Term win() {

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.server.watch.WatchManagerOptimized;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A controller over a ZooKeeper older than 3.6, which has neither multi reads nor persistent watches, and over one
  * whose watch manager does not support the latter.
  */
+@Tag("thorough")
 class OldServerTest {
 
     private ZkFixture zk;

@@ -34,9 +34,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plans, marks and throttles in ZooKeeper. */
+@Tag("thorough")
 class PlanStoreTest extends LossyStore {
 
     private static final String ORDERS = "/config/topics/orders";

@@ -30,9 +30,11 @@ import org.apache.kafka.common.requests.LeaderAndIsrRequest;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A controller-only node that is preferred, beside a broker that can be the controller too. Over a real ZooKeeper. */
+@Tag("thorough")
 class PreferredTermTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -2,7 +2,9 @@ package io.regent.controller.zk.store;
 
 import io.regent.zk.client.RealZkEnvironment;
 import io.regent.zk.client.ZkEnvironment;
+import org.junit.jupiter.api.Tag;
 
+@Tag("thorough")
 class RealBrokerRemovalTest extends BrokerRemovalContract {
     @Override
     ZkEnvironment open() {

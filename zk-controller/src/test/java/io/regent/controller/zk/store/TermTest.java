@@ -30,9 +30,11 @@ import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.apache.zookeeper.ZKUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whole controllers over a real ZooKeeper, with brokers that only record the requests that they get. */
+@Tag("thorough")
 class TermTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

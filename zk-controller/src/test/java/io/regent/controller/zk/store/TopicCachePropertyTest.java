@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZKUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Whatever others write, and whenever: the image from the topic cache equals one that a new node reads from scratch.
  * The same node wins again and again, so that its cache goes through terms, disconnects and sessions.
  */
+@Tag("thorough")
 class TopicCachePropertyTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

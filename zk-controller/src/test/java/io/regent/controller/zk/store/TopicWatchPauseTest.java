@@ -24,11 +24,13 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A standby while the states of 100 partitions are written at once: it pauses its watches for a while. In virtual time.
  */
+@Tag("thorough")
 class TopicWatchPauseTest {
 
     private static final int PARTITIONS = 100;

@@ -17,9 +17,11 @@ import java.util.List;
 import org.apache.zookeeper.ZKUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A whole controller over a real ZooKeeper, at a protocol version without topic ids. */
+@Tag("thorough")
 class TopicsWithoutIdsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

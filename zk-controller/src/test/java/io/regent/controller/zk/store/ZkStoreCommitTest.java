@@ -10,8 +10,10 @@ import io.regent.zk.client.ZkFixture;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class ZkStoreCommitTest {
 
     private ZkFixture zk;

@@ -20,10 +20,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Dead nodes are removed from ZooKeeper with version checks, so that a late or wrong report removes no other node. */
+@Tag("thorough")
 class ZkStoreDeathTest {
 
     private final List<Long> epochs = new CopyOnWriteArrayList<>();

@@ -16,8 +16,10 @@ import java.util.OptionalInt;
 import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class ZkStoreElectionTest {
 
     private ZkFixture zk;

@@ -20,9 +20,11 @@ import java.util.TreeMap;
 import org.apache.zookeeper.ZooDefs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster as Kafka's own brokers and tools leave it in ZooKeeper, is loaded, even if some znodes are invalid. */
+@Tag("thorough")
 class ZkStoreLoadTest {
 
     private static final String BROKER_1 =

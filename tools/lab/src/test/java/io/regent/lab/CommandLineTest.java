@@ -39,9 +39,7 @@ class CommandLineTest {
         });
     }
 
-    @ParameterizedTest
-    @MethodSource("everyLevel")
-    void helpIsGivenOnEveryLevel(List<String> path) {
+    private void assertTheOptionGivesHelp(List<String> path) {
         List<String> arguments = new ArrayList<>(path);
         arguments.add("--help");
         assertThat(run(arguments.toArray(String[]::new))).isZero();
@@ -52,13 +50,13 @@ class CommandLineTest {
 
     @ParameterizedTest
     @MethodSource("everyLevel")
-    void theHelpCommandPrintsTheSameAsTheHelpOption(List<String> path) {
+    void theHelpOptionAndTheHelpCommandGiveTheSameHelpOnEveryLevel(List<String> path) {
         List<String> command = new ArrayList<>(List.of("help"));
         command.addAll(path);
         assertThat(run(command.toArray(String[]::new))).isZero();
         String byCommand = out.toString();
         out.getBuffer().setLength(0);
-        helpIsGivenOnEveryLevel(path);
+        assertTheOptionGivesHelp(path);
         assertThat(byCommand).isEqualTo(out.toString());
     }
 

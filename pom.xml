@@ -645,7 +645,7 @@
       <id>thorough</id>
       <properties>
         <test.level>thorough &amp; !long</test.level>
-        <test.forks>4</test.forks>
+        <test.forks>3</test.forks>
         <production.compiler.phase>test</production.compiler.phase>
         <test.archive>true</test.archive>
       </properties>

@@ -489,6 +489,10 @@
             <runOrder>alphabetical</runOrder>
             <argLine>${test.jvm.tuning} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <!-- In the locale C, a JVM on Linux cannot name files outside ASCII. -->
+            <environmentVariables>
+              <LANG>C.UTF-8</LANG>
+            </environmentVariables>
             <!-- The module test-support prints a line a class, and the output of classes that failed. -->
             <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter">
               <disable>true</disable>
@@ -511,6 +515,10 @@
             <runOrder>alphabetical</runOrder>
             <argLine>${test.jvm.tuning} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <!-- In the locale C, a JVM on Linux cannot name files outside ASCII. -->
+            <environmentVariables>
+              <LANG>C.UTF-8</LANG>
+            </environmentVariables>
             <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter">
               <disable>true</disable>
             </statelessTestsetInfoReporter>

@@ -58,13 +58,13 @@ final class BackgroundFlushes {
 
     /**
      * @param unflushedBytes the busy logs may have this much above their points together
-     * @param busyBytes a log is busy from this size on. Smaller flushes would cost the disk more than they save a
-     *     recovery
+     * @param busyBytes a log is busy from this size on. Each flush also syncs the indexes and writes a checkpoint and a
+     *     point, so smaller ones would cost the producers more than they save a recovery
      * @param roundBytes a round ends with a checkpoint of all logs, so an urgent one flushes at least this much
      * @param measureBytes the logs are measured again when the broker has appended this much
      */
     record Limits(long unflushedBytes, long busyBytes, long roundBytes, long measureBytes) {
-        static final Limits DEFAULT = new Limits(128 * MEGABYTE, 4 * MEGABYTE, 32 * MEGABYTE, 16 * MEGABYTE);
+        static final Limits DEFAULT = new Limits(128 * MEGABYTE, 16 * MEGABYTE, 32 * MEGABYTE, 16 * MEGABYTE);
     }
 
     private record Backlog(PartitionLog log, long bytes) {}

@@ -101,6 +101,34 @@ class CompareIT {
     }
 
     @Test
+    void openMessagingIsMeasuredWithJavaClientsAndOnTheFloor() throws Exception {
+        Path json = directory.resolve("figures.json");
+        Path temporary = Files.createDirectory(directory.resolve("tmp"));
+        NodeArguments.use();
+
+        PeerProcess.run(
+                        PeerProcess.regentCommand(
+                                List.of("-Djava.io.tmpdir=" + temporary),
+                                "compare",
+                                "traffic",
+                                "--workload=openmessaging",
+                                "--only=regent,floor",
+                                "--warm-up=0",
+                                "--seconds=1",
+                                "--json=" + json),
+                        "")
+                .succeeded();
+
+        assertThat(new ObjectMapper().readTree(json.toFile()).at("/workloads/0/systems"))
+                .hasSize(2)
+                .allSatisfy(system -> {
+                    assertThat(system.get("cpuMicros").asDouble()).isPositive();
+                    assertThat(system.get("storedRecords").asLong()).isPositive();
+                });
+        assertThat(temporary).isEmptyDirectory();
+    }
+
+    @Test
     void theBeansOfALargeTopicDoNotCountAsTheMemoryOfItsGroup() throws Exception {
         Path json = directory.resolve("figures.json");
         NodeArguments.use();

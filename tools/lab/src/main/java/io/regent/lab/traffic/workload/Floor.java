@@ -195,14 +195,18 @@ final class Floor implements AutoCloseable {
         @Override
         public void delete() {
             close();
-            for (File file :
-                    logDirs.stream().flatMap(logDir -> filesIn(logDir).stream()).toList()) {
-                try {
-                    // The server appends, and so continues at the start.
-                    Files.write(file.toPath(), new byte[0]);
-                } catch (IOException e) {
-                    throw new CommandFailure("cannot empty " + file + ": " + e.getMessage(), e);
-                }
+            // The clean-up after Ctrl-C would fail if files were written while it deletes them.
+            logDirs.stream()
+                    .flatMap(logDir -> filesIn(logDir).stream())
+                    .forEach(file -> cleanUp.before(() -> empty(file)));
+        }
+
+        /** The server appends, and so continues at the start. */
+        private static void empty(File file) {
+            try {
+                Files.write(file.toPath(), new byte[0]);
+            } catch (IOException e) {
+                throw new CommandFailure("cannot empty " + file + ": " + e.getMessage(), e);
             }
         }
 

@@ -51,6 +51,7 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 public final class Partition {
     private static final int NO_LEADER = -1;
     private static final int NO_EPOCH = -1;
+    private static final long HANDOVER_MS = 5_000;
 
     private final TopicPartition topicPartition;
     private final PartitionContext context;
@@ -68,6 +69,7 @@ public final class Partition {
     private volatile int leaderId = NO_LEADER;
     private volatile int leaderEpoch = NO_EPOCH;
     private volatile int followedPartitionEpoch = NO_EPOCH;
+    private volatile long handoverUntilMs = Long.MIN_VALUE;
     private volatile boolean leaderLost;
     private volatile boolean hasCaughtUp;
 
@@ -133,6 +135,11 @@ public final class Partition {
 
     public boolean isLeader() {
         return leader.isPresent();
+    }
+
+    /** Whether this broker gave up leading so recently that the metadata that says so may still be on its way. */
+    boolean hasJustHandedOver() {
+        return !isLeader() && context.time().milliseconds() < handoverUntilMs;
     }
 
     public OptionalInt leaderId() {
@@ -281,6 +288,9 @@ public final class Partition {
                 return false;
             }
             openLog(source, state);
+            if (isLeader()) {
+                handoverUntilMs = context.time().milliseconds() + HANDOVER_MS;
+            }
             leader.ifPresent(LeaderState::retire);
             leader = Optional.empty();
             assignment = new ReplicaAssignment(state.replicas(), state.addingReplicas(), state.removingReplicas());

@@ -70,13 +70,10 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
             return Optional.empty();
         }
         Optional<Partition> partition = partitions.find(id);
-        if (partition
-                .filter(own -> !own.isLeader() && own.leaderEpoch() > announced.leaderEpoch())
-                .isPresent()) {
-            // The controller has named another leader, and the metadata that says so is on its way.
+        Optional<LeaderState> leader = partition.flatMap(Partition::leaderState);
+        if (partition.filter(Partition::hasJustHandedOver).isPresent()) {
             return Optional.empty();
         }
-        Optional<LeaderState> leader = partition.flatMap(Partition::leaderState);
         return leader.isEmpty() ? Optional.of(Obstacle.NO_ROLE) : ofLeader(partition.get(), leader.get());
     }
 

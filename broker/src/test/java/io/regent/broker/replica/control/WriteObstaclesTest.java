@@ -133,6 +133,26 @@ class WriteObstaclesTest {
     }
 
     @Test
+    void metadataThatStaysBehindAHandoverIsAnObstacle() {
+        lead(1, 2, 3);
+        broker.leaderAndIsr(TestBroker.state(2, 6, 60, List.of(1, 2, 3)));
+
+        broker.time.sleep(5_000);
+
+        assertThat(obstacles()).singleElement().asString().contains("does not have that role");
+    }
+
+    @Test
+    void aLeadershipThatWasRefusedForItsOlderEpochIsAnObstacle() {
+        broker.leaderAndIsr(TestBroker.state(2, 6, 60, List.of(1, 2, 3)));
+
+        broker.leaderAndIsr(TestBroker.state(1, 5, 50, List.of(1, 2, 3)));
+        announce(1, 1, 2, 3);
+
+        assertThat(obstacles()).singleElement().asString().contains("does not have that role");
+    }
+
+    @Test
     void aLeadershipThatWasHandedOverIsNoObstacleWhileTheMetadataIsBehind() {
         lead(1, 2, 3);
         broker.leaderAndIsr(TestBroker.state(2, 6, 60, List.of(1, 2, 3)));

@@ -186,7 +186,7 @@ public final class DrillCommand implements Callable<Integer> {
     }
 
     private int run(DrillPlan plan, Optional<ClusterShape> shape, Invocation invocation, PrintWriter out) {
-        DrillWorkload workload = options.workload();
+        DrillWorkload workload = options.workload(plan);
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = cluster(shape, view, out)) {
             Drill drill = new Drill(cluster, workload, plan, options.applications(plan), view);

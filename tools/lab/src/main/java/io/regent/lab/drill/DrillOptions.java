@@ -42,6 +42,9 @@ final class DrillOptions {
     private static final int CROWDED_FROM_PER_CORE = 8;
 
     private static final long CROWDED_RATE_PER_PARTITION = 2;
+    private static final long SHORT_LIMIT_MS = 1_000;
+    private static final List<String> FAULTS_WITH_SHORT_LIMITS =
+            List.of("stop", "znode", "zookeeper", "restart", "session");
 
     /** Each partition adds idle fetches between brokers. These are enough for a coordinator for each group. */
     private static final int CROWDED_OFFSETS_PARTITIONS = 6;
@@ -102,7 +105,7 @@ final class DrillOptions {
             names = "--rate",
             paramLabel = "N",
             description =
-                    "Records per second across all partitions (default: 50 per partition; 2 with eight or more brokers for each core).")
+                    "Records per second across all partitions (default: 50 per partition; 2 with eight or more brokers for each core and limits above 1s).")
     private Long rate;
 
     @Option(
@@ -399,17 +402,25 @@ final class DrillOptions {
         return brokers != null && brokers >= CROWDED_FROM_PER_CORE * cores;
     }
 
-    private long defaultRate() {
-        return partitions() * (isCrowded() ? CROWDED_RATE_PER_PARTITION : DrillWorkload.DEFAULT_RATE_PER_PARTITION);
+    /** A measured wait includes the time between two records, so the light load alone would use up a short limit. */
+    private static boolean hasShortLimit(Step step) {
+        return step.expectedMs().isPresent()
+                ? step.expectedMs().getAsLong() <= SHORT_LIMIT_MS
+                : FAULTS_WITH_SHORT_LIMITS.contains(step.fault().name());
+    }
+
+    private long defaultRate(DrillPlan plan) {
+        boolean isLight = isCrowded() && plan.steps().stream().noneMatch(DrillOptions::hasShortLimit);
+        return partitions() * (isLight ? CROWDED_RATE_PER_PARTITION : DrillWorkload.DEFAULT_RATE_PER_PARTITION);
     }
 
     /** A workload with a new topic at each call. */
-    DrillWorkload workload() {
+    DrillWorkload workload(DrillPlan plan) {
         return DrillWorkload.onNewTopic(
                 partitions(),
                 replicationFactor,
                 minInsyncReplicas,
-                rate == null ? defaultRate() : rate,
+                rate == null ? defaultRate(plan) : rate,
                 transactions,
                 usesConsumerProtocol());
     }

@@ -95,7 +95,8 @@ public final class FailoverCommand implements Callable<Integer> {
     private DrillResult drilled(DrilledSystem system, DrillPlan plan, ClusterShape shape, PrintWriter out) {
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = system.start(shape, view::println)) {
-            DrillResult result = new Drill(cluster, options.workload(), plan, options.applications(plan), view).run();
+            DrillResult result =
+                    new Drill(cluster, options.workload(plan), plan, options.applications(plan), view).run();
             view.finished(result);
             return result;
         }

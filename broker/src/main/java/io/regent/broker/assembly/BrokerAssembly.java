@@ -18,6 +18,7 @@ import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.cluster.InitialState;
 import io.regent.broker.cluster.LogDirFailureNotifier;
 import io.regent.broker.cluster.NodeClock;
+import io.regent.broker.cluster.PeerClocks;
 import io.regent.broker.cluster.ShortageMarks;
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.broker.cluster.ZooKeeperReachability;
@@ -237,7 +238,9 @@ public final class BrokerAssembly {
         RequestServer server = parts.keep("listeners", new RequestServer(PartSettings.network(config)));
         // Nothing reads this clock before the logs are opened, and the first comparison has ended by then.
         Storage storage = lockLogDirs(ExpiryClock.of(
-                () -> comparing.join().earlierMs(), () -> comparing.join().laterMs()));
+                () -> comparing.join().earlierMs(),
+                () -> comparing.join().laterMs(),
+                () -> comparing.join().awaitsPeer()));
         Metrics sensors = openSensors();
         AdminListener admin = new AdminListener(config, parts);
         admin.open(sensors);
@@ -461,7 +464,11 @@ public final class BrokerAssembly {
     /** A controller-only node may be able to reach the brokers only on the control plane. */
     private void compareClocks(Member self, NodeClock timeOfDay) {
         OutgoingSecurity security = config.hasBrokerRole() ? self.outgoing() : self.control();
-        timeOfDay.compareWithPeers(self.registration(), security, metadata, startExecutor("peer-clocks"));
+        PeerClocks peers = new PeerClocks(
+                self.registration(),
+                security,
+                () -> config.hasBrokerRole() && metadata.mayHaveBrokersBeside(self.id()));
+        timeOfDay.compareWithPeers(peers, metadata, startExecutor("peer-clocks"));
     }
 
     private LocalControllerNode createController(Member self) {

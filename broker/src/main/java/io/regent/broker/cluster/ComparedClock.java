@@ -44,6 +44,7 @@ final class ComparedClock implements ExpiryClock {
     private Supplier<CompletableFuture<Optional<Sample>>> samples;
     private long ticks;
     private long calmTick;
+    private long expectedSinceTick;
     private int ticksSinceSample;
     private boolean isSampling;
     private boolean hasFailed;
@@ -89,6 +90,19 @@ final class ComparedClock implements ExpiryClock {
         }
     }
 
+    /** Stops trusting the node's own clock alone, until the next sample. Only the session's thread may call it. */
+    void expectOtherClock() {
+        if (hasNoOtherClock) {
+            expectedSinceTick = ticks;
+            isOverdue = quietTicks == 0;
+            hasNoOtherClock = false;
+        }
+    }
+
+    boolean hasSample() {
+        return known.isPresent();
+    }
+
     @Override
     public long earlierMs() {
         long ownMs = thread.timeOfDayMs();
@@ -116,8 +130,8 @@ final class ComparedClock implements ExpiryClock {
         if (time.isEmpty()) {
             return hasNoOtherClock || !isOverdue
                     ? Optional.empty()
-                    : Optional.of(node + " cannot read " + owner + "'s clock, so nothing expires there; check its"
-                            + " connections and its rights");
+                    : Optional.of(node + " cannot read " + owner + "'s clock, so nothing expires there; check that "
+                            + owner + " runs, and the node's connections and rights");
         }
         long skewMs = time.get().skewMs(ownMs);
         return skewMs == 0
@@ -149,7 +163,7 @@ final class ComparedClock implements ExpiryClock {
         thread.schedule(TICK_MS, this::tick);
         known = now();
         ticks++;
-        isOverdue = ticks >= quietTicks;
+        isOverdue = ticks - expectedSinceTick >= quietTicks;
         boolean isInDoubt = hasWarned || (hasNoOtherClock ? hasFailed : !isConfirmed());
         ticksSinceSample++;
         if (!isSampling

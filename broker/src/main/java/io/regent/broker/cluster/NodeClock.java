@@ -1,11 +1,9 @@
 package io.regent.broker.cluster;
 
-import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.cluster.ComparedClock.Sample;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.common.ExpiryClock;
-import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.PersistentZnodes;
 import io.regent.zk.client.SessionThread;
 import io.regent.zk.client.ZkHandle;
@@ -17,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
@@ -38,6 +37,7 @@ public final class NodeClock implements ExpiryClock {
     private final ClusterConnection cluster;
     private final ComparedClock byZooKeeper;
     private final ComparedClock byPeer;
+    private volatile BooleanSupplier peersTellNoTime = () -> false;
 
     private NodeClock(ClusterConnection cluster) {
         this.cluster = cluster;
@@ -88,17 +88,26 @@ public final class NodeClock implements ExpiryClock {
     }
 
     /** Begins to ask other brokers for their time, on the executor. It does not wait for them. */
-    public void compareWithPeers(
-            BrokerRegistration self, OutgoingSecurity security, MetadataCache metadata, Executor executor) {
-        PeerClocks peers = new PeerClocks(self, security);
+    public void compareWithPeers(PeerClocks peers, MetadataCache metadata, Executor executor) {
+        peersTellNoTime = peers::tellNoTime;
         var unused = byPeer.start(() -> cluster.znodes().brokers().thenApplyAsync(peers::sample, executor));
         AtomicReference<Set<BrokerMetadata>> alive = new AtomicReference<>(Set.of());
         metadata.addListener((now, deleted) -> {
             Set<BrokerMetadata> brokers = Set.copyOf(now.aliveBrokers());
             if (!alive.getAndSet(brokers).containsAll(brokers)) {
-                cluster.session().thread().execute(byPeer::sampleUnlessConfirmed);
+                cluster.session().thread().execute(() -> {
+                    if (brokers.size() > 1 && awaitsPeer()) {
+                        byPeer.expectOtherClock();
+                    }
+                    byPeer.sampleUnlessConfirmed();
+                });
             }
         });
+    }
+
+    @Override
+    public boolean awaitsPeer() {
+        return !byPeer.hasSample() && !peersTellNoTime.getAsBoolean();
     }
 
     @Override

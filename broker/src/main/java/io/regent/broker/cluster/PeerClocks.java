@@ -12,13 +12,14 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.utils.Time;
 
 /** Asks other brokers for their time of day. Its calls block, and it keeps no connection open. */
-record PeerClocks(BrokerRegistration self, OutgoingSecurity security) {
+public final class PeerClocks {
     static final int MAX_ASKED = 5;
     private static final int TIMEOUT_MS = 3_000;
 
@@ -27,6 +28,28 @@ record PeerClocks(BrokerRegistration self, OutgoingSecurity security) {
         Optional<Long> timeOf(Node broker) throws IOException;
     }
 
+    private final BrokerRegistration self;
+    private final OutgoingSecurity security;
+    private final BooleanSupplier mayExist;
+    private volatile boolean tellNoTime;
+
+    /** @param mayExist whether the cluster may have other brokers, which are worth waiting for if none is registered */
+    public PeerClocks(BrokerRegistration self, OutgoingSecurity security, BooleanSupplier mayExist) {
+        this.self = self;
+        this.security = security;
+        this.mayExist = mayExist;
+    }
+
+    /** Whether the last responses came only from brokers that never tell their time, such as Kafka's. */
+    boolean tellNoTime() {
+        return tellNoTime;
+    }
+
+    /**
+     * Returns empty if the cluster has no other clock.
+     *
+     * @throws UncheckedIOException if it may have other brokers, but none responds
+     */
     Optional<Sample> sample(List<BrokerRegistration> registered) {
         List<BrokerRegistration> shuffled = new ArrayList<>(registered);
         Collections.shuffle(shuffled);
@@ -37,7 +60,13 @@ record PeerClocks(BrokerRegistration self, OutgoingSecurity security) {
                 .flatMap(broker -> address(broker).stream())
                 .toList();
         String ownHost = address(self).map(Node::host).orElse("");
-        return nearest(witnesses(others, ownHost), this::ask, System::currentTimeMillis);
+        if (others.isEmpty() && mayExist.getAsBoolean()) {
+            // When the others return, they adopt whatever this broker has deleted by its own clock.
+            throw new UncheckedIOException(new IOException("no other broker is registered"));
+        }
+        Optional<Sample> sample = nearest(witnesses(others, ownHost), this::ask, System::currentTimeMillis);
+        tellNoTime = sample.isEmpty() && !others.isEmpty();
+        return sample;
     }
 
     private Optional<Node> address(BrokerRegistration broker) {

@@ -97,6 +97,16 @@ public final class MetadataCache {
         }
     }
 
+    /** Whether another broker is alive or has a replica, or may have one of a topic that is not announced yet. */
+    public boolean mayHaveBrokersBeside(int brokerId) {
+        return unannounced.filter(UnannouncedTopics::isEmpty).isEmpty()
+                || current.aliveBrokers().stream().anyMatch(broker -> broker.id() != brokerId)
+                || current.topics().stream()
+                        .flatMap(TopicMetadata::partitions)
+                        .flatMap(partition -> partition.replicas().stream())
+                        .anyMatch(replica -> replica != brokerId);
+    }
+
     /** The controller that sent the last update, if its controller epoch is above {@code epoch}. */
     public OptionalInt controllerAfter(int epoch) {
         return controllerEpoch > epoch ? current.controllerId() : OptionalInt.empty();

@@ -249,8 +249,8 @@ public final class LeaderState {
     /**
      * Under the read lock: appends what a producer sent.
      *
-     * @throws NotEnoughReplicasException when acks=all and too few replicas are in sync, or disk space is short;
-     *     nothing is appended
+     * @throws NotEnoughReplicasException when acks=all and too few replicas are in sync or the time is unconfirmed, or
+     *     disk space is short; nothing is appended
      */
     LogAppendInfo append(MemoryRecords records, AppendOrigin origin, int requiredAcks, VerificationGuard guard) {
         Set<Integer> inSync = isr.isr();
@@ -262,6 +262,11 @@ public final class LeaderState {
                 && (log.space().is(SpaceLevel.SHORT)
                         || context.shortBrokers().get().stopProducers(context.brokerId(), inSync, minIsr()))) {
             throw lackOfSpace();
+        }
+        if (origin == AppendOrigin.CLIENT && requiredAcks == -1 && minIsr() > 1 && log.needsPeerTime(records)) {
+            // If this machine's clock were far behind, the followers would delete the records at once.
+            throw new NotEnoughReplicasException("The records for " + log.topicPartition()
+                    + " get the broker's time. Writes begin when it has read another broker's clock");
         }
         // Becoming the leader made this epoch the log's latest, even if a restored ZooKeeper has lowered the epochs.
         int latest = log.latestEpoch().orElse(leaderEpoch());

@@ -158,6 +158,26 @@ class ComparedClockTest {
     }
 
     @Test
+    void nothingExpiresBetweenTheArrivalOfASecondBrokerAndItsResponse() {
+        ComparedClock first = new ComparedClock(new SteppedThread(), "another broker", 60);
+        response = () -> CompletableFuture.completedFuture(null);
+        assertThat(first.start(this::sample)).isCompleted();
+        pass(100);
+
+        response = ComparedClockTest::failure;
+        first.expectOtherClock();
+
+        pass(59);
+        assertThat(first.earlierMs()).isZero();
+        assertThat(first.warning("broker 1")).isEmpty();
+        pass(1);
+        assertThat(first.warning("broker 1")).isPresent();
+        response = this::atOnce;
+        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
+        assertThat(first.earlierMs()).isEqualTo(zooKeeperMs);
+    }
+
+    @Test
     void brokersThatAreStillStartingCauseNoWarning() {
         ComparedClock patient = new ComparedClock(new SteppedThread(), "another broker", 60);
         response = ComparedClockTest::failure;

@@ -111,6 +111,23 @@ class WrongClockIT {
     }
 
     @Test
+    void theFirstBrokerToStartDeletesNothingEarlyThoughZooKeeperSharesItsClock() throws Exception {
+        NumberedTopic topic = written(LED, Map.of());
+        cluster.shutDown(2);
+        cluster.shutDown(1);
+        clocks.set(NodeName.ZOOKEEPER, ERROR);
+        clocks.set(WRONG, ERROR);
+
+        cluster.startBroker(1);
+        cluster.awaitServing(1);
+        awaitRetentionBySize();
+        awaitRetentionBySize();
+        cluster.restore();
+
+        assertAllIsKept(topic);
+    }
+
+    @Test
     void whatABrokerStampsWhileItsClockIsBehindDoesNotExpireEarly() throws Exception {
         clocks.set(NodeName.ZOOKEEPER, ERROR.negated());
         restartWith(ERROR.negated());
@@ -185,6 +202,15 @@ class WrongClockIT {
         Awaitility.await("the deletion of records that are due")
                 .atMost(ItCluster.TIMEOUT)
                 .until(() -> LED.stream().noneMatch(broker -> Files.exists(due.segment(broker, 0))));
+    }
+
+    private static void awaitRetentionBySize() throws Exception {
+        NumberedTopic large =
+                new NumberedTopic(cluster, List.of(1), Map.of("retention.bytes", "0", "retention.ms", "-1"));
+        large.write(1);
+        Awaitility.await("the deletion of records beyond retention.bytes")
+                .atMost(ItCluster.TIMEOUT)
+                .until(() -> !Files.exists(large.segment(1, 0)));
     }
 
     private static List<Long> batchTimesOf(String topic) throws IOException {

@@ -1,5 +1,6 @@
 package io.regent.common;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
@@ -18,13 +19,30 @@ public interface ExpiryClock {
     /** Returns the time to store with something that this or another node will let expire. */
     long laterMs();
 
+    /**
+     * Whether no other broker has responded to a request for its time. Until then, {@link #laterMs} may come from one
+     * machine alone.
+     */
+    default boolean awaitsPeer() {
+        return false;
+    }
+
     /** Returns a clock that trusts a single source. */
     static ExpiryClock of(LongSupplier nowMs) {
         return of(nowMs, nowMs);
     }
 
     static ExpiryClock of(LongSupplier earlierMs, LongSupplier laterMs) {
+        return of(earlierMs, laterMs, () -> false);
+    }
+
+    static ExpiryClock of(LongSupplier earlierMs, LongSupplier laterMs, BooleanSupplier awaitsPeer) {
         return new ExpiryClock() {
+            @Override
+            public boolean awaitsPeer() {
+                return awaitsPeer.getAsBoolean();
+            }
+
             @Override
             public long earlierMs() {
                 return earlierMs.getAsLong();

@@ -185,6 +185,21 @@ class LeaderTest {
     }
 
     @Test
+    void recordsThatGetTheBrokersTimeAreRefusedUntilItHasReadAnotherClock() {
+        broker.topicConfig.putAll(Map.of("min.insync.replicas", "2", "message.timestamp.type", "LogAppendTime"));
+        broker.lead(1, 1, 2);
+        broker.awaitsPeerTime = true;
+
+        assertThat(produce(broker, -1, "a"))
+                .isCompletedWithValueMatching(refused -> refused.error == Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(log().logEndOffset()).isZero();
+
+        broker.awaitsPeerTime = false;
+        assertThat(produce(broker, -1, "a")).isNotDone();
+        assertThat(log().logEndOffset()).isOne();
+    }
+
+    @Test
     void theWatermarkStandsStillBelowTheMinimumIsr() {
         broker.topicConfig.put("min.insync.replicas", "2");
         broker.lead(1, 1);

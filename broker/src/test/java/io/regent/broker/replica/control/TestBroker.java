@@ -16,6 +16,7 @@ import io.regent.broker.replica.ReplicationThrottle;
 import io.regent.broker.replica.ReplicationThrottles;
 import io.regent.broker.replica.ShortBrokers;
 import io.regent.broker.replica.TopicTraffic;
+import io.regent.common.ExpiryClock;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.loop.port.UnreliablePeers;
 import java.nio.file.Path;
@@ -69,6 +70,7 @@ public final class TestBroker implements AutoCloseable {
     volatile PartitionContext.Fence fence = (partition, leaderEpoch, isr) -> true;
 
     volatile UnreliablePeers unreliablePeers = UnreliablePeers.NONE;
+    volatile boolean awaitsPeerTime;
 
     public final Properties topicConfig = new Properties();
     /** Topics whose logs cannot be created, because of an unexpected exception. */
@@ -93,7 +95,12 @@ public final class TestBroker implements AutoCloseable {
                 AbstractKafkaConfig.CONFIG_DEF,
                 Map.of("log.dirs", dir.toString(), "log.cleaner.enable", "false"),
                 false);
-        logs = new LogManager(LogManagerSettings.from(config), clock, scheduler, traffic);
+        logs = new LogManager(
+                LogManagerSettings.from(config),
+                clock,
+                ExpiryClock.of(clock::milliseconds, clock::milliseconds, () -> awaitsPeerTime),
+                scheduler,
+                traffic);
         logs.claim(id, "cluster-a");
         ReplicaSettings settings = new ReplicaSettings(
                 id,

@@ -18,6 +18,8 @@ import org.apache.kafka.common.errors.InconsistentTopicIdException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.record.FileRecords.TimestampAndOffset;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.storage.internals.checkpoint.PartitionMetadataFile;
@@ -205,6 +207,16 @@ public final class PartitionLog {
         long nowMs = store.environment().time().milliseconds();
         Optional<UsualBatch> usual = UsualBatch.validate(checked, config, nowMs);
         return append(() -> appender.asLeader(checked, usual, leaderEpoch, origin, guard, nowMs));
+    }
+
+    /** Whether these records would expire by this broker's time of day, which no other broker has confirmed yet. */
+    public boolean needsPeerTime(MemoryRecords records) {
+        if (!store.environment().clock().awaitsPeer()) {
+            return false;
+        }
+        RecordBatch first = records.firstBatch();
+        return config().messageTimestampType == TimestampType.LOG_APPEND_TIME
+                || (first != null && first.maxTimestamp() < 0);
     }
 
     /**

@@ -39,7 +39,7 @@ class WrongClockTest {
     private void open(String... config) throws IOException {
         LogEnvironment environment = new LogEnvironment(
                 own,
-                ExpiryClock.of(own::milliseconds, () -> rightMs),
+                ExpiryClock.of(own::milliseconds, () -> rightMs, () -> true),
                 new FakeScheduler(own),
                 new LogDirFailureChannel(1),
                 900_000,
@@ -66,6 +66,15 @@ class WrongClockTest {
         var appended = append(log, MemoryRecords.withRecords(format, Compression.NONE, record("a", "1")));
 
         assertThat(appended.logAppendTime()).isEqualTo(rightMs);
+    }
+
+    @Test
+    void onlyRecordsWithoutTheirOwnTimestampNeedAPeersTime() throws IOException {
+        open();
+
+        assertThat(log.needsPeerTime(batch(record(RecordBatch.NO_TIMESTAMP, "a", "1"))))
+                .isTrue();
+        assertThat(log.needsPeerTime(batch(record(rightMs, "a", "1")))).isFalse();
     }
 
     @Test

@@ -80,20 +80,20 @@
     <logback.version>1.6.10</logback.version>
     <yammer.version>2.2.0</yammer.version>
     <dropwizard.version>4.2.40</dropwizard.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <lz4.version>1.16.0</lz4.version>
     <zstd.version>1.6.0-3</zstd.version>
     <jose4j.version>0.9.7</jose4j.version>
     <asm.version>9.11.1</asm.version>
-    <kerby.version>2.1.0</kerby.version>
-    <junit.version>5.14.4</junit.version>
+    <kerby.version>2.1.2</kerby.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <lincheck.version>3.7</lincheck.version>
     <jgrapht.version>1.5.3</jgrapht.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <archunit.version>1.5.0</archunit.version>
-    <selenium.version>4.53.0</selenium.version>
+    <archunit.version>1.5.1</archunit.version>
+    <selenium.version>4.55.0</selenium.version>
     <errorprone.version>2.42.0</errorprone.version>
     <palantir.version>2.102.0</palantir.version>
     <!-- Most tests end before the optimizing compiler would pay. The broker's tests of concurrent code also run with it. -->

@@ -39,16 +39,16 @@ final class Heartbeat {
 
     /**
      * @param roundMs when the last round began that includes this peer
-     * @param hasRing whether the cluster is so large that each node has only a few witnesses
+     * @param allowsSlowStart whether this peer gets more time while it is new to this node
      * @param isDistant whether this peer has other witnesses
      */
-    record Tick(long nowMs, long roundMs, boolean isOverload, boolean hasRing, boolean isDistant) {}
+    record Tick(long nowMs, long roundMs, boolean isOverload, boolean allowsSlowStart, boolean isDistant) {}
 
     /**
      * How long after its registration a process counts as starting. In a large cluster, all nodes then connect to it
      * while its code is still being loaded, and a verdict would make them all connect again.
      */
-    private static final long STARTING_MS = 30_000;
+    static final long STARTING_MS = 30_000;
 
     /** How many times per timeout the second connection is tried while the peer refuses it. */
     private static final int SECOND_TRIES_PER_TIMEOUT = 4;
@@ -188,11 +188,10 @@ final class Heartbeat {
      * Inherits the silence of the peer's previous registration. The silence lasts until the peer responds under its new
      * registration.
      */
-    void continueFrom(Heartbeat previous) {
+    void continueFrom(Heartbeat previous, boolean isSameProcess) {
         silent = previous.silent;
         accepts = previous.accepts;
-        if (!previous.presumedDead) {
-            // The same process has registered again.
+        if (isSameProcess) {
             startingUntilMs = previous.startingUntilMs;
         }
     }
@@ -208,8 +207,9 @@ final class Heartbeat {
         if (watched != null && state.isHeartbeatDue(tick.roundMs())) {
             sendOnWatched(nowMs);
         }
-        boolean isBusyStarting =
-                tick.hasRing() && nowMs < startingUntilMs && state.acceptedMs().isPresent();
+        boolean isBusyStarting = tick.allowsSlowStart()
+                && nowMs < startingUntilMs
+                && state.acceptedMs().isPresent();
         boolean triesRarely = tick.isOverload() || isBusyStarting || (tick.isDistant() && isSlow(nowMs));
         if (state.needsSecondConnection(nowMs, timeoutMs)
                 && isSecondDue(nowMs, triesRarely ? TIMEOUTS_PER_RARE_TRY * timeoutMs : timeoutMs)) {

@@ -172,7 +172,9 @@ final class PeerConnections {
             heartbeat.ifPresent(Heartbeat::presumeDead);
         }
         if (heartbeat.isPresent() && previous.heartbeat.isPresent()) {
-            heartbeat.get().continueFrom(previous.heartbeat.get());
+            // A process keeps the timestamp of its first registration. A verdict of death does not tell, since the next
+            // process ends it by responding on the same port.
+            heartbeat.get().continueFrom(previous.heartbeat.get(), previous.peer.timestampMs() == peer.timestampMs());
             reportedSilent = previous.reportedSilent;
         }
         if (inherited || reportedSilent) {

@@ -63,6 +63,7 @@ public final class SocketPeerWatch implements PeerWatch {
     /** Whether findings are neither logged nor reported. */
     private volatile boolean onlyMeasures;
 
+    private Optional<BrokerRegistration> own = Optional.empty();
     private long measuredMs;
     private long withholdsUntilMs = Long.MIN_VALUE;
 
@@ -151,8 +152,9 @@ public final class SocketPeerWatch implements PeerWatch {
         boolean areSettled = true;
         for (PeerConnections peer : connections.values()) {
             int id = peer.peer().id();
-            peer.tick(new Heartbeat.Tick(
-                    nowMs, distant.roundOf(id), isOverload, !distant.isEmpty(), distant.contains(id)));
+            boolean allowsSlowStart = !distant.isEmpty() && !startedLongBeforeThisNode(peer.peer());
+            peer.tick(
+                    new Heartbeat.Tick(nowMs, distant.roundOf(id), isOverload, allowsSlowStart, distant.contains(id)));
             noteMissing(peer, nowMs);
             contacts.put(id, peer.state(nowMs));
             areSettled &= peer.isSettled();
@@ -160,6 +162,16 @@ public final class SocketPeerWatch implements PeerWatch {
         reportSilence(nowMs);
         measure(nowMs, resumed);
         return areSettled;
+    }
+
+    /**
+     * All peers are new to a node that has just started, so only the registrations show their age. The epochs keep a
+     * wrong clock from affecting peers that registered later.
+     */
+    private boolean startedLongBeforeThisNode(BrokerRegistration peer) {
+        return own.isPresent()
+                && peer.epoch() < own.get().epoch()
+                && own.get().timestampMs() - peer.timestampMs() >= Heartbeat.STARTING_MS;
     }
 
     /** Returns whether there are signs of an overload. It outlasts them by a timeout, as peers recover one by one. */
@@ -218,7 +230,7 @@ public final class SocketPeerWatch implements PeerWatch {
     @Override
     public void watch(Collection<BrokerRegistration> peers) {
         Map<Integer, BrokerRegistration> wanted = new HashMap<>();
-        peers.stream().filter(peer -> peer.id() != nodeId).forEach(peer -> wanted.put(peer.id(), peer));
+        peers.forEach(peer -> wanted.put(peer.id(), peer));
         executeUnlessClosed(() -> update(wanted));
     }
 
@@ -250,6 +262,7 @@ public final class SocketPeerWatch implements PeerWatch {
     }
 
     private void update(Map<Integer, BrokerRegistration> wanted) {
+        own = Optional.ofNullable(wanted.remove(nodeId));
         missingSinceMs
                 .keySet()
                 .retainAll(connections.values().stream()

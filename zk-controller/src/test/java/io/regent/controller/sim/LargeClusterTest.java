@@ -230,6 +230,21 @@ class LargeClusterTest {
         assertThat(suspectedWithin(TIMEOUT_MS + SLACK_MS)).isEmpty();
     }
 
+    @Test
+    void witnessesThatHaveJustStartedNoticeTheHangOfAnOlderNodeWithinOneTimeout() {
+        start(15, Set.of());
+        int hung = controller.id() <= 7 ? 8 : 1;
+        standbys(id -> id > hung && id <= hung + WitnessRing.ASSIGNED)
+                .forEach(id -> world.nodes().get(id).kill());
+        world.pass(SLACK_MS);
+        world.heal();
+        world.pass(2 * TIMEOUT_MS);
+
+        pause(Set.of(hung));
+
+        assertThat(suspectedWithin(TIMEOUT_MS + SLACK_MS)).containsExactly(hung);
+    }
+
     static LongStream seeds() {
         return LongStream.rangeClosed(1, Long.getLong("sim.seeds", 4));
     }

@@ -339,7 +339,7 @@ public final class SimNode {
                 Optional.empty(),
                 -1,
                 Map.of(),
-                0,
+                role.isKafka() ? 0 : startedMs,
                 rules().writesIsrItself() ? 4 : BrokerZnode.CURRENT_VERSION);
     }
 

@@ -219,7 +219,7 @@ public final class BrokerServer {
             return;
         }
         try {
-            running.faults().resume();
+            running.faultInjection().resume();
             if (controlled) {
                 running.state().accept(BrokerState.PENDING_CONTROLLED_SHUTDOWN);
                 running.controlledShutdown().run();
@@ -245,7 +245,7 @@ public final class BrokerServer {
         }
         try {
             var unused = threads.stopWatching();
-            running.faults().cutOff();
+            running.faultInjection().cutOff();
             parts.closeAll();
             LOG.info("{} was killed", title());
         } finally {
@@ -259,12 +259,12 @@ public final class BrokerServer {
      * {@link #kill}. For tests.
      */
     public void hang() {
-        running.faults().hang();
+        running.faultInjection().hang();
     }
 
     /** Ends a {@link #hang}, as SIGCONT does. Does nothing if the broker does not hang. */
     public void resume() {
-        running.faults().resume();
+        running.faultInjection().resume();
     }
 
     /**
@@ -275,7 +275,7 @@ public final class BrokerServer {
         Optional<String> death = threads.stopWatching();
         if (death.isPresent()) {
             failure = death.get();
-            running.faults().cutOff();
+            running.faultInjection().cutOff();
         }
         parts.closeAll();
     }

@@ -67,7 +67,7 @@ import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
-import io.regent.broker.metadata.SuspectLeaders;
+import io.regent.broker.metadata.DoubtfulLeaders;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.plugin.Policies;
@@ -251,7 +251,7 @@ public final class BrokerApis implements AutoCloseable {
                         groups,
                         components.transactions().requests(),
                         metadata,
-                        new SuspectLeaders(metadata, controller::isSuspectedDead),
+                        new DoubtfulLeaders(metadata, controller::mayHaveJustDied),
                         creation));
         new GroupMembershipHandler(groups).register(router);
         new ModernGroupsHandler(groups, components.features(), new StreamsTopicCreation(remote::createTopics))

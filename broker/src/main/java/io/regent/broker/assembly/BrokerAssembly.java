@@ -64,7 +64,7 @@ import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.health.HeapWatch;
 import io.regent.broker.health.ProcessUsage;
 import io.regent.broker.health.UnreplicatedTopics;
-import io.regent.broker.lifecycle.ProcessFaults;
+import io.regent.broker.lifecycle.FaultInjection;
 import io.regent.broker.lifecycle.RunningNode;
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.lifecycle.StoppableClock;
@@ -327,7 +327,7 @@ public final class BrokerAssembly {
                 policies);
         parts.push("fetch sessions", apis);
         findings.addWarnings(() -> apis.newProducers().warnings(nameOf(self)));
-        ProcessFaults faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
+        FaultInjection faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
         orderShutdown(self, server, controller, faults);
         reportOnCluster(self, shortage, controller, timeOfDay);
         ApiRouter router = apis.router(health, coordinators.standby()::isBehind);
@@ -771,7 +771,7 @@ public final class BrokerAssembly {
      * at once. Then the listeners close, before the parts that requests need.
      */
     private void orderShutdown(
-            Member self, RequestServer server, LocalControllerNode controller, ProcessFaults faults) {
+            Member self, RequestServer server, LocalControllerNode controller, FaultInjection faults) {
         parts.moveToTop(server);
         parts.push("wait for peers", () -> {
             if (!faults.isCutOff()) {
@@ -866,7 +866,7 @@ public final class BrokerAssembly {
         parts.keep(
                         "disk watch",
                         new StallWatch(
-                                storage.logs().stalls(), timeoutMs, hangTimeoutMs, self.registrar()::standing, apply))
+                                storage.logs().stalls(), timeoutMs, hangTimeoutMs, self.registrar()::replaceability, apply))
                 .start();
     }
 

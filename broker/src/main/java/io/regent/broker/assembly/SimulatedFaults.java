@@ -1,7 +1,7 @@
 package io.regent.broker.assembly;
 
 import io.regent.broker.cluster.controller.LocalControllerNode;
-import io.regent.broker.lifecycle.ProcessFaults;
+import io.regent.broker.lifecycle.FaultInjection;
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.lifecycle.StoppableClock;
 import io.regent.broker.log.manager.LogManager;
@@ -9,7 +9,7 @@ import io.regent.broker.network.RequestServer;
 import io.regent.zk.client.ZooKeeperSession;
 
 /** The one class that knows which threads a hang must block, and what a crash must disconnect. */
-final class SimulatedFaults implements ProcessFaults {
+final class SimulatedFaults implements FaultInjection {
     private final StoppableClock clock;
     private final ZooKeeperSession zooKeeper;
     private final RequestServer server;

@@ -5,7 +5,7 @@ import io.regent.broker.log.manager.DiskStalls;
 import io.regent.broker.network.Availability;
 import io.regent.common.EssentialThreads;
 import io.regent.common.WakeUp;
-import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.Replaceability;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -23,7 +23,7 @@ final class StallWatch implements AutoCloseable {
     private final long timeoutMs;
     private final long tickMs;
     private final long hangTimeoutMs;
-    private final Supplier<Standing> standing;
+    private final Supplier<Replaceability> replaceability;
     private final Consumer<Availability> listener;
     private final DeferredLogging logging = new DeferredLogging();
     private final WakeUp written = new WakeUp();
@@ -41,13 +41,13 @@ final class StallWatch implements AutoCloseable {
             DiskStalls stalls,
             long timeoutMs,
             long hangTimeoutMs,
-            Supplier<Standing> standing,
+            Supplier<Replaceability> replaceability,
             Consumer<Availability> listener) {
         this.stalls = stalls;
         this.timeoutMs = timeoutMs;
         this.tickMs = timeoutMs / DiskStalls.TICKS_PER_TIMEOUT;
         this.hangTimeoutMs = hangTimeoutMs;
-        this.standing = standing;
+        this.replaceability = replaceability;
         this.listener = listener;
     }
 
@@ -72,7 +72,7 @@ final class StallWatch implements AutoCloseable {
     }
 
     private void tick() {
-        boolean replaced = isReplaced(standing.get(), stalledMs, hangTimeoutMs);
+        boolean replaced = isReplaced(replaceability.get(), stalledMs, hangTimeoutMs);
         stalls.tick(replaced);
         Set<String> dirs = stalls.stalled();
         Availability next = dirs.isEmpty() ? Availability.FULL : replaced ? Availability.REPLACED : Availability.SILENT;
@@ -89,11 +89,11 @@ final class StallWatch implements AutoCloseable {
      * Whether other brokers take over this one's partitions. Kafka's controller does not act on a verdict. A node that
      * decides alone leaves no report, so its verdict is assumed a quarter of its timeout after it is due.
      */
-    static boolean isReplaced(Standing standing, long stalledMs, long hangTimeoutMs) {
+    static boolean isReplaced(Replaceability replaceability, long stalledMs, long hangTimeoutMs) {
         boolean foundHanging = hangTimeoutMs > 0
                 && stalledMs > hangTimeoutMs + hangTimeoutMs / 4
-                && standing.controller() == Standing.ControllerKind.OTHER_REGENT_NODE;
-        return foundHanging || (standing.reported() && standing.controller() != Standing.ControllerKind.KAFKA);
+                && replaceability.controller() == Replaceability.ControllerKind.OTHER_REGENT_NODE;
+        return foundHanging || (replaceability.reported() && replaceability.controller() != Replaceability.ControllerKind.KAFKA);
     }
 
     private void log(Availability next, Set<String> dirs) {

@@ -35,4 +35,4 @@ public record RunningNode(
         Supplier<Optional<String>> syncObstacle,
         Consumer<BrokerState> state,
         Runnable controlledShutdown,
-        ProcessFaults faults) {}
+        FaultInjection faultInjection) {}

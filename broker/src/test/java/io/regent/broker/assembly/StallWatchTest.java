@@ -2,7 +2,7 @@ package io.regent.broker.assembly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.Replaceability;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,12 +20,12 @@ class StallWatchTest {
     })
     void aBrokerIsReplacedOnlyAfterAVerdictOnWhichRegentsControllerActs(
             boolean reported,
-            Standing.ControllerKind controller,
+            Replaceability.ControllerKind controller,
             long stalledMs,
             long hangTimeoutMs,
             boolean replaced) {
-        Standing standing = new Standing(reported, controller, Set.of(2, 3));
+        Replaceability replaceability = new Replaceability(reported, controller, Set.of(2, 3));
 
-        assertThat(StallWatch.isReplaced(standing, stalledMs, hangTimeoutMs)).isEqualTo(replaced);
+        assertThat(StallWatch.isReplaced(replaceability, stalledMs, hangTimeoutMs)).isEqualTo(replaced);
     }
 }

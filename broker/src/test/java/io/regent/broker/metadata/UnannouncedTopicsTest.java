@@ -230,7 +230,7 @@ class UnannouncedTopicsTest {
         }
 
         @Override
-        public boolean isSuspectedDead(int brokerId) {
+        public boolean mayHaveJustDied(int brokerId) {
             return false;
         }
 

@@ -76,7 +76,7 @@ final class PeerConnections {
     private final Endpoint endpoint;
     private final Connector connector;
     private final Listener listener;
-    private final Optional<Heartbeat> heartbeat;
+    private final Optional<PeerHeartbeat> heartbeat;
     private final List<Channel> channels = new ArrayList<>();
 
     private SocketEvidence evidence;
@@ -127,11 +127,11 @@ final class PeerConnections {
         this.listener = listener;
         this.evidence = SocketEvidence.none(SocketPeerWatch.nowMs(loop));
         this.heartbeat = connector.canSendRequests(endpoint)
-                ? Optional.of(new Heartbeat(loop, peer.id(), endpoint, timeouts, connector, new HeartbeatListener()))
+                ? Optional.of(new PeerHeartbeat(loop, peer.id(), endpoint, timeouts, connector, new HeartbeatListener()))
                 : Optional.empty();
     }
 
-    private final class HeartbeatListener implements Heartbeat.Listener {
+    private final class HeartbeatListener implements PeerHeartbeat.Listener {
         @Override
         public void hangs(String evidence) {
             reportedHung = true;
@@ -169,7 +169,7 @@ final class PeerConnections {
     void continueFrom(PeerConnections previous) {
         inherited = previous.isDead();
         if (inherited) {
-            heartbeat.ifPresent(Heartbeat::presumeDead);
+            heartbeat.ifPresent(PeerHeartbeat::presumeDead);
         }
         if (heartbeat.isPresent() && previous.heartbeat.isPresent()) {
             // A process keeps the timestamp of its first registration. A verdict of death does not tell, since the next
@@ -315,7 +315,7 @@ final class PeerConnections {
     }
 
     private void failed(Throwable cause) {
-        heartbeat.ifPresent(Heartbeat::connectFailed);
+        heartbeat.ifPresent(PeerHeartbeat::connectFailed);
         ConnectFailure failure = ConnectFailure.of(cause);
         if (failure == ConnectFailure.RESET && ++shortLived <= MAX_SHORT_LIVED) {
             connectAfter(delayAfterShortLivedMs());
@@ -336,7 +336,7 @@ final class PeerConnections {
     private void reportIfDead() {
         if (evidence.isDead() && !reportedDead) {
             reportedDead = true;
-            heartbeat.ifPresent(Heartbeat::presumeDead);
+            heartbeat.ifPresent(PeerHeartbeat::presumeDead);
             listener.reported(new PeerWatch.Dead(
                     peer.id(),
                     peer.epoch(),
@@ -378,16 +378,16 @@ final class PeerConnections {
     }
 
     /** Sends and checks heartbeats. Called regularly, if heartbeats are enabled. */
-    void tick(Heartbeat.Tick tick) {
+    void tick(PeerHeartbeat.Tick tick) {
         heartbeat.ifPresent(each -> each.tick(tick));
     }
 
-    /** See {@link Heartbeat#delayedSinceMs}. */
+    /** See {@link PeerHeartbeat#delayedSinceMs}. */
     OptionalLong delayedSinceMs(long nowMs) {
         return heartbeat.isPresent() ? heartbeat.get().delayedSinceMs(nowMs) : OptionalLong.empty();
     }
 
-    /** See {@link Heartbeat#isSlow}. */
+    /** See {@link PeerHeartbeat#isSlow}. */
     boolean isSlow(long nowMs) {
         return heartbeat.isPresent() && !reportedDead && heartbeat.get().isSlow(nowMs);
     }
@@ -411,7 +411,7 @@ final class PeerConnections {
     void close() {
         closed = true;
         nextAttempt.ifPresent(planned -> planned.cancel(false));
-        heartbeat.ifPresent(Heartbeat::close);
+        heartbeat.ifPresent(PeerHeartbeat::close);
         List.copyOf(channels).forEach(each -> {
             var unused = each.close();
         });

@@ -47,7 +47,7 @@ public final class SocketPeerWatch implements PeerWatch {
     private final HeartbeatTimer timer;
     private final DistantPeers distant;
     private final Map<Integer, PeerConnections> connections = new HashMap<>();
-    private final Suspects suspects = new Suspects();
+    private final RecentDisconnects disconnects = new RecentDisconnects();
     private final Map<Integer, ConnectionState> contacts = new ConcurrentHashMap<>();
 
     /** Since when the process with each broker epoch has not responded. */
@@ -154,7 +154,7 @@ public final class SocketPeerWatch implements PeerWatch {
             int id = peer.peer().id();
             boolean allowsSlowStart = !distant.isEmpty() && !startedLongBeforeThisNode(peer.peer());
             peer.tick(
-                    new Heartbeat.Tick(nowMs, distant.roundOf(id), isOverload, allowsSlowStart, distant.contains(id)));
+                    new PeerHeartbeat.Tick(nowMs, distant.roundOf(id), isOverload, allowsSlowStart, distant.contains(id)));
             noteMissing(peer, nowMs);
             contacts.put(id, peer.state(nowMs));
             areSettled &= peer.isSettled();
@@ -171,7 +171,7 @@ public final class SocketPeerWatch implements PeerWatch {
     private boolean startedLongBeforeThisNode(BrokerRegistration peer) {
         return own.isPresent()
                 && peer.epoch() < own.get().epoch()
-                && own.get().timestampMs() - peer.timestampMs() >= Heartbeat.STARTING_MS;
+                && own.get().timestampMs() - peer.timestampMs() >= PeerHeartbeat.STARTING_MS;
     }
 
     /** Returns whether there are signs of an overload. It outlasts them by a timeout, as peers recover one by one. */
@@ -309,13 +309,13 @@ public final class SocketPeerWatch implements PeerWatch {
         @Override
         public void connected(int brokerId) {
             publishState(brokerId);
-            suspects.clear(brokerId);
+            disconnects.clear(brokerId);
         }
 
         @Override
         public void disconnected(int brokerId) {
             publishState(brokerId);
-            suspects.add(brokerId, nowMs(loop));
+            disconnects.add(brokerId, nowMs(loop));
         }
 
         @Override
@@ -423,13 +423,13 @@ public final class SocketPeerWatch implements PeerWatch {
     }
 
     @Override
-    public boolean isSuspect(int brokerId) {
-        return suspects.contains(brokerId, nowMs(loop));
+    public boolean mayHaveJustDied(int brokerId) {
+        return disconnects.contains(brokerId, nowMs(loop));
     }
 
     @Override
-    public boolean hasSuspects() {
-        return suspects.containsAny(nowMs(loop));
+    public boolean hasRecentDisconnects() {
+        return disconnects.containsAny(nowMs(loop));
     }
 
     static long nowMs(EventLoop loop) {

@@ -3,6 +3,6 @@
  * ZooKeeper sessions expire. It only reports them; the package {@code verdict} decides what follows.
  *
  * <p>Begin with {@code SocketPeerWatch}. {@code SocketEvidence} decides whether closed connections prove a death, and
- * {@code Heartbeat} detects silence.
+ * {@code PeerHeartbeat} detects silence.
  */
 package io.regent.controller.detect;

@@ -13,7 +13,7 @@ import io.regent.controller.detect.verdict.PartialCuts;
 import io.regent.controller.detect.verdict.Peers;
 import io.regent.controller.detect.verdict.RollCalls;
 import io.regent.controller.detect.verdict.SilentNodes;
-import io.regent.controller.detect.verdict.StandingReporter;
+import io.regent.controller.detect.verdict.ReplaceabilityReporter;
 import io.regent.controller.election.BrokerReachability;
 import io.regent.controller.election.BrokerSurveys;
 import io.regent.controller.election.Candidate;
@@ -23,7 +23,7 @@ import io.regent.controller.election.TermTimeline;
 import io.regent.controller.loop.port.LinkEvent;
 import io.regent.controller.loop.port.LoopPorts;
 import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.Replaceability;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.loop.port.UnreliablePeers;
 import io.regent.controller.loop.state.Candidacy;
@@ -167,7 +167,7 @@ public final class ControllerLoop {
     private final Optional<ObservedVerdicts> observer;
     private final PartialCuts cuts;
     private final FlappingNodes flapping;
-    private final StandingReporter standing;
+    private final ReplaceabilityReporter replaceability;
     private final BrokerReachability reachability;
     private final NodeFitness fitness;
     private final Candidate candidate;
@@ -224,7 +224,7 @@ public final class ControllerLoop {
                 : Optional.empty();
         this.cuts = new PartialCuts(settings.nodeId(), peers, silentNodes);
         this.flapping = new FlappingNodes(ports.timers(), phase::afterInAnyPhase);
-        this.standing = new StandingReporter(settings.nodeId(), peers, silentNodes);
+        this.replaceability = new ReplaceabilityReporter(settings.nodeId(), peers, silentNodes);
         BrokerSurveys surveys = new BrokerSurveys(ports.link(), phase, this::post);
         this.reachability = new BrokerReachability(settings.nodeId(), ports, peers, surveys);
         this.fitness = new NodeFitness(settings, ports.link(), phase, peers, reachability, surveys);
@@ -234,11 +234,11 @@ public final class ControllerLoop {
     }
 
     /**
-     * Sets the listener that gets each change of this node's standing. It runs on the loop's thread and must not block.
+     * Sets the listener that gets each change of this node's {@link Replaceability}. It runs on the loop's thread and must not block.
      * Called before {@link #start}.
      */
-    public void onStandingChanged(Consumer<Standing> listener) {
-        standing.setListener(listener);
+    public void onReplaceabilityChanged(Consumer<Replaceability> listener) {
+        replaceability.setListener(listener);
     }
 
     /** Starts receiving events from the ports. Called once. */
@@ -471,7 +471,7 @@ public final class ControllerLoop {
                 peers.brokersObserved(observed);
                 flapping.retain(peers);
                 silentNodes.registrationsChanged();
-                standing.update();
+                replaceability.update();
                 liveBrokersMayHaveChanged();
                 fitnessMayHaveChanged();
             }
@@ -479,12 +479,12 @@ public final class ControllerLoop {
                 peers.controllerOnlyNodesObserved(observed.controllers());
                 flapping.retain(peers);
                 silentNodes.registrationsChanged();
-                standing.update();
+                replaceability.update();
                 fitnessMayHaveChanged();
             }
             case StoreEvent.SilenceObserved observed -> {
                 silentNodes.observed(observed.reports());
-                standing.update();
+                replaceability.update();
                 cuts.reportsChanged();
                 resignIfCutLasts();
                 candidate.reportsChanged();
@@ -737,7 +737,7 @@ public final class ControllerLoop {
     }
 
     private void controllerObserved(StoreEvent.ControllerObserved observed) {
-        standing.controllerObserved(observed.owner().orElse(Standing.NO_CONTROLLER));
+        replaceability.controllerObserved(observed.owner().orElse(Replaceability.NO_CONTROLLER));
         candidate.controllerObserved(observed, status.knownEpoch());
         if (activeTerm != null && !observed.ours()) {
             resignAndRunAgain(observed.exists() ? "another node holds /controller" : "/controller was deleted");

@@ -7,7 +7,7 @@ import io.regent.controller.loop.port.BrokerLink;
 import io.regent.controller.loop.port.CoordinationStore;
 import io.regent.controller.loop.port.LoopPorts;
 import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.Replaceability;
 import io.regent.controller.loop.port.Timers;
 import io.regent.controller.loop.state.NodeSettings;
 import io.regent.controller.loop.status.ControllerMetrics;
@@ -115,9 +115,9 @@ public final class ControllerNode implements AutoCloseable {
         }
     }
 
-    /** As {@link ControllerLoop#onStandingChanged}. */
-    public void onStandingChanged(Consumer<Standing> listener) {
-        loop.onStandingChanged(listener);
+    /** As {@link ControllerLoop#onReplaceabilityChanged}. */
+    public void onReplaceabilityChanged(Consumer<Replaceability> listener) {
+        loop.onReplaceabilityChanged(listener);
     }
 
     /**
@@ -175,14 +175,14 @@ public final class ControllerNode implements AutoCloseable {
         return loop.status().knownEpoch();
     }
 
-    /** Whether the node may have just died: see {@link PeerWatch#isSuspect}. */
-    public boolean isSuspect(int brokerId) {
-        return !onlyObserves && peers.isSuspect(brokerId);
+    /** Whether the node may have just died: see {@link PeerWatch#mayHaveJustDied}. */
+    public boolean mayHaveJustDied(int brokerId) {
+        return !onlyObserves && peers.mayHaveJustDied(brokerId);
     }
 
     /** Whether any node may have just died. Work that can wait should then leave the processors to the failover. */
-    public boolean hasSuspects() {
-        return peers.hasSuspects();
+    public boolean hasRecentDisconnects() {
+        return peers.hasRecentDisconnects();
     }
 
     /** The free space and the sizes of all logs of those of these brokers that respond. The future never fails. */

@@ -101,7 +101,7 @@ class SecuredPeersTest {
         until(() -> broker.logins.get() >= ATTEMPTS);
 
         assertThat(reports).isEmpty();
-        assertThat(watch.hasSuspects()).isFalse();
+        assertThat(watch.hasRecentDisconnects()).isFalse();
         assertThat(watch.connectionState(2)).isEqualTo(ConnectionState.FAILED);
         assertThat(obstacle().cause()).isEqualTo(Cause.LOGIN);
         assertThat(obstacle().detail()).contains("wrong password");

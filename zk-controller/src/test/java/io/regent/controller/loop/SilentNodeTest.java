@@ -8,8 +8,8 @@ import io.regent.controller.election.Candidate;
 import io.regent.controller.loop.port.PeerWatch;
 import io.regent.controller.loop.port.SilenceReports;
 import io.regent.controller.loop.port.SilenceReportsTest;
-import io.regent.controller.loop.port.Standing;
-import io.regent.controller.loop.port.Standing.ControllerKind;
+import io.regent.controller.loop.port.Replaceability;
+import io.regent.controller.loop.port.Replaceability.ControllerKind;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.controller.loop.state.Candidacy;
 import io.regent.controller.loop.state.NodeSettings;
@@ -154,10 +154,10 @@ class SilentNodeTest extends PeerFixture {
         assertThat(live()).containsExactly(1, 2, 4, 5);
     }
 
-    private List<Standing> recordStandings() {
-        List<Standing> standings = new ArrayList<>();
-        loop.onStandingChanged(standings::add);
-        return standings;
+    private List<Replaceability> recordReplaceability() {
+        List<Replaceability> changes = new ArrayList<>();
+        loop.onReplaceabilityChanged(changes::add);
+        return changes;
     }
 
     private void controllerIs(int node) {
@@ -166,27 +166,27 @@ class SilentNodeTest extends PeerFixture {
 
     @Test
     void aNodeLearnsWhenTheVerdictAgainstItBeginsAndEnds() {
-        List<Standing> standings = recordStandings();
+        List<Replaceability> changes = recordReplaceability();
         reported(1, 2, 3);
-        assertThat(standings).isEmpty();
+        assertThat(changes).isEmpty();
         reported(1, 2, 3, 4);
         reported(1, 2, 3, 4, 5);
         reported(1, 2);
-        assertThat(standings).extracting(Standing::reported).containsExactly(true, false);
+        assertThat(changes).extracting(Replaceability::reported).containsExactly(true, false);
     }
 
     @Test
     void aNodeLearnsWhatKindOfNodeTheControllerIs() {
         registerRegentBroker3(epochOf(3));
-        List<Standing> standings = recordStandings();
+        List<Replaceability> changes = recordReplaceability();
         controllerIs(2);
         controllerIs(3);
         controllerIs(9);
         deliver(new StoreEvent.ControllerOnlyNodesObserved(List.of(broker(9, 900))));
         deliver(new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false));
         controllerIs(1);
-        assertThat(standings)
-                .extracting(Standing::controller)
+        assertThat(changes)
+                .extracting(Replaceability::controller)
                 .containsExactly(
                         ControllerKind.KAFKA,
                         ControllerKind.OTHER_REGENT_NODE,
@@ -198,12 +198,12 @@ class SilentNodeTest extends PeerFixture {
 
     @Test
     void aNodeLearnsWhichOtherBrokersAreRegisteredAndNotSilent() {
-        List<Standing> standings = recordStandings();
+        List<Replaceability> changes = recordReplaceability();
         reported(3, 2, 4, 5);
         deliver(observed(1, 2, 3, 4));
         reported(3);
-        assertThat(standings)
-                .extracting(Standing::otherLiveBrokers)
+        assertThat(changes)
+                .extracting(Replaceability::otherLiveBrokers)
                 .containsExactly(Set.of(2, 4, 5), Set.of(2, 4), Set.of(2, 3, 4));
     }
 

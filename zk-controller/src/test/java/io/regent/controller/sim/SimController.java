@@ -137,7 +137,7 @@ public final class SimController {
         if (node.role().isPreferred()) {
             var unused = preferred.register(registration);
         }
-        loop.onStandingChanged(node::standingChanged);
+        loop.onReplaceabilityChanged(node::replaceabilityChanged);
         loop.start();
         new SimHealer(world, node, loop).start();
     }

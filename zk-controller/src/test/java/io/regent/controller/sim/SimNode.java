@@ -4,7 +4,7 @@ import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.loop.ControllerLoop;
-import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.Replaceability;
 import io.regent.controller.loop.state.Candidacy;
 import io.regent.controller.search.BrokerRules;
 import io.regent.controller.sim.runtime.SimProcess;
@@ -66,7 +66,7 @@ public final class SimNode {
     private Optional<WriteFence> fence = Optional.empty();
 
     /** What this node has last read about the reports against it, the controller and the live brokers. */
-    private Standing standing = Standing.UNKNOWN;
+    private Replaceability replaceability = Replaceability.UNKNOWN;
 
     /** When it last was stopping, or had lost its process or its session. */
     private long goneMs = Long.MIN_VALUE;
@@ -259,7 +259,7 @@ public final class SimNode {
         isHostDown = false;
         startedMs = world.clock().nowMs();
         busyUntilMs = startedMs + world.clock().chance(LONGEST_START_MS);
-        standing = Standing.UNKNOWN;
+        replaceability = Replaceability.UNKNOWN;
         mistake = world.misconfiguration().inFileOf(this);
         process = new SimProcess(world.clock());
         session = new SimSession(
@@ -413,12 +413,12 @@ public final class SimNode {
         return simController.isPresent() ? loop().status().controllerId() : broker.controller();
     }
 
-    void standingChanged(Standing now) {
-        if (now.reported() && !standing.reported()) {
+    void replaceabilityChanged(Replaceability now) {
+        if (now.reported() && !replaceability.reported()) {
             world.counters().silentWasFound();
         }
-        standing = now;
-        fence.ifPresent(own -> session.thread().execute(() -> own.standingChanged(now)));
+        replaceability = now;
+        fence.ifPresent(own -> session.thread().execute(() -> own.replaceabilityChanged(now)));
     }
 
     /** Whether this Regent broker can know that it is suspected, and that it has been replaced as the leader. */
@@ -426,8 +426,8 @@ public final class SimNode {
         return fence.isPresent()
                 && !stopping
                 && session.isConnected()
-                && (standing.reported() || !isRegistered())
-                && standing.controller() == Standing.ControllerKind.OTHER_REGENT_NODE
+                && (replaceability.reported() || !isRegistered())
+                && replaceability.controller() == Replaceability.ControllerKind.OTHER_REGENT_NODE
                 && led.isr.size() > 1
                 && Optional.ofNullable(world.safetyChecks().states().get(partition))
                         .filter(stored -> stored.leader() != id)

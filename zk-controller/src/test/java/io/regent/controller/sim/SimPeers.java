@@ -158,13 +158,13 @@ public final class SimPeers implements PeerWatch {
     }
 
     @Override
-    public boolean isSuspect(int brokerId) {
-        return detector.isSuspect(brokerId);
+    public boolean mayHaveJustDied(int brokerId) {
+        return detector.mayHaveJustDied(brokerId);
     }
 
     @Override
-    public boolean hasSuspects() {
-        return detector.hasSuspects();
+    public boolean hasRecentDisconnects() {
+        return detector.hasRecentDisconnects();
     }
 
     @Override

@@ -120,7 +120,7 @@ public final class ControllerWithPolicy implements LocalController {
     }
 
     @Override
-    public boolean isSuspectedDead(int brokerId) {
-        return controller.isSuspectedDead(brokerId);
+    public boolean mayHaveJustDied(int brokerId) {
+        return controller.mayHaveJustDied(brokerId);
     }
 }

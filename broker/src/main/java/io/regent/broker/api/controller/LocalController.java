@@ -26,7 +26,7 @@ public interface LocalController {
     OptionalInt controllerId();
 
     /** Whether a broker may have died a moment ago, so that its partitions are about to get other leaders. */
-    boolean isSuspectedDead(int brokerId);
+    boolean mayHaveJustDied(int brokerId);
 
     /**
      * Submits a request to the controller of this node.

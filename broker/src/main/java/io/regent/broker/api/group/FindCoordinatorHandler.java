@@ -5,7 +5,7 @@ import io.regent.broker.api.topic.AutoTopicCreation;
 import io.regent.broker.group.GroupRequests;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
-import io.regent.broker.metadata.SuspectLeaders;
+import io.regent.broker.metadata.DoubtfulLeaders;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
@@ -38,7 +38,7 @@ public record FindCoordinatorHandler(
         GroupRequests groups,
         TransactionRequests transactions,
         MetadataCache metadata,
-        SuspectLeaders leaders,
+        DoubtfulLeaders leaders,
         AutoTopicCreation creation)
         implements RequestHandler {
     private static final short FIRST_WITH_BATCHES = 4;

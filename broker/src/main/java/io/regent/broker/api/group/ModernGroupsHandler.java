@@ -7,7 +7,7 @@ import io.regent.broker.api.topic.StreamsTopicCreation;
 import io.regent.broker.group.FeatureGate;
 import io.regent.broker.group.GroupDescriptions;
 import io.regent.broker.group.GroupRequests;
-import io.regent.broker.group.Heartbeats;
+import io.regent.broker.group.ModernGroupHeartbeats;
 import io.regent.broker.group.Kafka4Request;
 import io.regent.broker.network.Request;
 import io.regent.broker.protocol.Kafka4Api;
@@ -42,7 +42,7 @@ public record ModernGroupsHandler(GroupRequests groups, FeatureGate features, St
                     "Regent does not support share groups. Use a consumer group instead.");
         }
         Responses.sendWhenDone(
-                new Heartbeats(groups, features, new RequestingClient(request, creation)).serve(body),
+                new ModernGroupHeartbeats(groups, features, new RequestingClient(request, creation)).serve(body),
                 request,
                 Function.identity());
     }

@@ -8,7 +8,7 @@ import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataResponses;
 import io.regent.broker.metadata.MetadataSnapshot;
-import io.regent.broker.metadata.SuspectLeaders;
+import io.regent.broker.metadata.DoubtfulLeaders;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
@@ -57,7 +57,7 @@ public final class MetadataHandler {
     private final MetadataCache metadata;
     private final LocalController controller;
     private final UnannouncedTopics unannounced;
-    private final SuspectLeaders leaders;
+    private final DoubtfulLeaders leaders;
     private final boolean autoCreate;
     private final AutoTopicCreation creation;
 
@@ -73,7 +73,7 @@ public final class MetadataHandler {
         this.metadata = metadata;
         this.unannounced = first;
         this.controller = controller;
-        this.leaders = new SuspectLeaders(metadata, controller::isSuspectedDead);
+        this.leaders = new DoubtfulLeaders(metadata, controller::mayHaveJustDied);
         this.autoCreate = autoCreate;
         this.creation = creation;
     }

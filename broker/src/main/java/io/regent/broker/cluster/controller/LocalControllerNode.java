@@ -156,10 +156,10 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 ? Optional.of(new JitWarmUp(
                         new SimulatedTakeover(controllerSettings, link, CommitWarmup::write),
                         () -> channels.warmUp(registration),
-                        () -> !node.isActive() && node.controllerId().isPresent() && !node.hasSuspects(),
+                        () -> !node.isActive() && node.controllerId().isPresent() && !node.hasRecentDisconnects(),
                         store::cachedPartitions))
                 : Optional.empty();
-        node.onStandingChanged(nodeRegistration::standingChanged);
+        node.onReplaceabilityChanged(nodeRegistration::replaceabilityChanged);
         IncidentRecorder recorder =
                 new IncidentRecorder(settings, node.history().sightings(), cluster.session());
         return new LocalControllerNode(
@@ -323,8 +323,8 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     }
 
     @Override
-    public boolean isSuspectedDead(int brokerId) {
-        return node.isSuspect(brokerId);
+    public boolean mayHaveJustDied(int brokerId) {
+        return node.mayHaveJustDied(brokerId);
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.StartupException;
 import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.cluster.StartupCalls;
-import io.regent.controller.loop.port.Standing;
+import io.regent.controller.loop.port.Replaceability;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.ProcessEvidence;
 import io.regent.controller.zk.registry.WriteFence;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * elsewhere, so that no replicas are assigned to it. A preferred controller has another registration that marks it as
  * such.
  *
- * <p>{@link #epoch}, {@link #standingChanged} and {@link #allowsWrites} are thread-safe; the thread that starts the
+ * <p>{@link #epoch}, {@link #replaceabilityChanged} and {@link #allowsWrites} are thread-safe; the thread that starts the
  * node registers it once.
  */
 public final class NodeRegistration implements AutoCloseable {
@@ -52,7 +52,7 @@ public final class NodeRegistration implements AutoCloseable {
     private final BrokerRegistrar registrar;
     private final BrokerRegistrar preferred;
     private volatile boolean removed;
-    private volatile Standing standing = Standing.UNKNOWN;
+    private volatile Replaceability replaceability = Replaceability.UNKNOWN;
     private volatile List<Endpoint> advertised = List.of();
     private volatile Supplier<Map<PartitionId, Integer>> leaderEpochs = Map::of;
 
@@ -111,17 +111,17 @@ public final class NodeRegistration implements AutoCloseable {
         }
     }
 
-    /** As {@link WriteFence#standingChanged}; a controller-only node has no writes to refuse. */
-    public void standingChanged(Standing now) {
-        standing = now;
+    /** As {@link WriteFence#replaceabilityChanged}; a controller-only node has no writes to refuse. */
+    public void replaceabilityChanged(Replaceability now) {
+        replaceability = now;
         if (config.hasBrokerRole()) {
-            session.thread().execute(() -> fence.standingChanged(now));
+            session.thread().execute(() -> fence.replaceabilityChanged(now));
         }
     }
 
-    /** What was last passed to {@link #standingChanged}. Any thread. */
-    public Standing standing() {
-        return standing;
+    /** What was last passed to {@link #replaceabilityChanged}. Any thread. */
+    public Replaceability replaceability() {
+        return replaceability;
     }
 
     /** As {@link WriteFence#allowsWrites}. */

@@ -218,7 +218,7 @@ class AutoTopicCreationTest {
         }
 
         @Override
-        public boolean isSuspectedDead(int broker) {
+        public boolean mayHaveJustDied(int broker) {
             return false;
         }
 

@@ -24,7 +24,7 @@ class CreateTopicsHandlerTest {
         }
 
         @Override
-        public boolean isSuspectedDead(int brokerId) {
+        public boolean mayHaveJustDied(int brokerId) {
             return false;
         }
 

@@ -66,7 +66,7 @@ class CreationAfterDeletionTest {
         }
 
         @Override
-        public boolean isSuspectedDead(int brokerId) {
+        public boolean mayHaveJustDied(int brokerId) {
             return false;
         }
     }

@@ -72,7 +72,7 @@ final class GroupPartition {
     /** The interval at which a partition whose log is read checks whether its topics are announced. */
     static final long TOPICS_CHECK_MS = 20;
 
-    /** How long a fetch waits for {@link StaleOffsets}. The later responses of its connection wait as well. */
+    /** How long a fetch waits for {@link DeletedTopicOffsets}. The later responses of its connection wait as well. */
     private static final long LOOKUP_WAIT_MS = 1_000;
 
     /**
@@ -109,13 +109,13 @@ final class GroupPartition {
     private final GroupTimers timers;
     private final GroupCoordinatorShard groups;
     private final GroupDeletions deletions;
-    private final StaleOffsets stale;
+    private final DeletedTopicOffsets deletedTopicOffsets;
     private final GroupCounter counter;
     /**
      * Partitions that were deleted during the load, whose offsets are removed after it. The size of the cluster bounds
      * this set.
      */
-    private final Set<StaleOffsets.Deletion> deletedDuringLoad = new HashSet<>();
+    private final Set<DeletedTopicOffsets.Deletion> deletedDuringLoad = new HashSet<>();
 
     private StoredModernGroups stored = new StoredModernGroups();
 
@@ -149,12 +149,12 @@ final class GroupPartition {
         this.writer =
                 new GroupWriter(events, electedInEpoch, environment, groups, snapshots, timers, this::hasResigned);
         this.deletions = writer.deletions();
-        this.stale = new StaleOffsets(
+        this.deletedTopicOffsets = new DeletedTopicOffsets(
                 environment,
                 groups,
                 writer.unreplicated(),
                 this::submitIfActive,
-                this::removeStale,
+                this::removeOffsetsOfDeletedTopics,
                 () -> environment.partitions().isOnHold(id));
         this.counter = new GroupCounter(
                 groups,
@@ -191,8 +191,8 @@ final class GroupPartition {
     }
 
     /** The topics of the offsets, which the loader reports. */
-    StaleOffsets staleOffsets() {
-        return stale;
+    DeletedTopicOffsets deletedTopicOffsets() {
+        return deletedTopicOffsets;
     }
 
     /** The records of modern groups that the loader collects. */
@@ -272,9 +272,9 @@ final class GroupPartition {
         memory().inherit();
         writer.updateMetrics();
         counter.count();
-        stale.announced(deletedDuringLoad);
+        deletedTopicOffsets.announced(deletedDuringLoad);
         deletedDuringLoad.clear();
-        stale.check();
+        deletedTopicOffsets.check();
         writer.deleteLeftovers(leftovers);
     }
 
@@ -283,8 +283,8 @@ final class GroupPartition {
         if (hasTopics()) {
             submitIfActive(this::updateTopics);
         }
-        if (stale.hasMissing()) {
-            submitIfActive(stale::check);
+        if (deletedTopicOffsets.hasMissing()) {
+            submitIfActive(deletedTopicOffsets::check);
         }
     }
 
@@ -400,7 +400,7 @@ final class GroupPartition {
     }
 
     private <T> CoordinatorResult<T, CoordinatorRecord> tracked(CoordinatorResult<T, CoordinatorRecord> commit) {
-        stale.committing(commit.records());
+        deletedTopicOffsets.committing(commit.records());
         return commit;
     }
 
@@ -422,12 +422,12 @@ final class GroupPartition {
             OffsetFetchResponseGroup found = fetch(request, requireStable);
             Set<String> unsure = found.topics().stream()
                     .map(topic -> topic.name())
-                    .filter(stale::concerns)
+                    .filter(deletedTopicOffsets::concerns)
                     .collect(Collectors.toSet());
             if (unsure.isEmpty()) {
                 return CompletableFuture.completedFuture(withoutHidden(request, found));
             }
-            return stale.checkBeforeFetch(request.groupId(), unsure)
+            return deletedTopicOffsets.checkBeforeFetch(request.groupId(), unsure)
                     .map(lookup -> limited(lookup).thenCompose(done -> offsets(request, requireStable)))
                     .orElseGet(() ->
                             CompletableFuture.completedFuture(withoutHidden(request, fetch(request, requireStable))));
@@ -446,11 +446,11 @@ final class GroupPartition {
                 : writer.withSnapshot(epoch -> groups.fetchOffsets(request, epoch));
     }
 
-    /** Makes the response look as if the offsets that {@link StaleOffsets} hides had never been committed. */
+    /** Makes the response look as if the offsets that {@link DeletedTopicOffsets} hides had never been committed. */
     private OffsetFetchResponseGroup withoutHidden(OffsetFetchRequestGroup request, OffsetFetchResponseGroup found) {
         boolean wantsAll = request.topics() == null;
         for (OffsetFetchResponseTopics topic : found.topics()) {
-            for (Incarnation hidden : stale.hidden(topic.name())) {
+            for (Incarnation hidden : deletedTopicOffsets.hidden(topic.name())) {
                 Set<Integer> indexes = committedTo(hidden, request.groupId(), topic);
                 if (wantsAll) {
                     topic.partitions().removeIf(offset -> indexes.contains(offset.partitionIndex()));
@@ -506,17 +506,17 @@ final class GroupPartition {
     }
 
     /** Removes the offsets of deleted partitions, including commits that are not replicated yet. */
-    void partitionsDeleted(Set<StaleOffsets.Deletion> gone) {
+    void partitionsDeleted(Set<DeletedTopicOffsets.Deletion> gone) {
         events.submit(() -> {
             if (state == CoordinatorState.LOADING || state == CoordinatorState.FAILED) {
                 deletedDuringLoad.addAll(gone);
             } else if (isActive()) {
-                stale.announced(gone);
+                deletedTopicOffsets.announced(gone);
             }
         });
     }
 
-    private void removeStale(Set<OffsetCommitKey> offsets) {
+    private void removeOffsetsOfDeletedTopics(Set<OffsetCommitKey> offsets) {
         if (offsets.isEmpty()) {
             return;
         }

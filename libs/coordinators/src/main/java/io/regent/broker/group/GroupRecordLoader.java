@@ -167,7 +167,7 @@ final class GroupRecordLoader {
         if (change.key() instanceof GroupMetadataKey key) {
             target.storedModernGroups().supersede(key.group());
         }
-        target.staleOffsets().loading(change);
+        target.deletedTopicOffsets().loading(change);
         groups.replay(offset, producerId, producerEpoch, change);
         target.openTransactions().replay(producerId, change);
     }

@@ -385,8 +385,8 @@ public final class LocalGroupCoordinator implements AutoCloseable {
     public void onPartitionsDeleted(List<TopicPartition> partitions) {
         TopicSnapshot before = lastTopics.getAndSet(environment.context().topics());
         if (!partitions.isEmpty()) {
-            Set<StaleOffsets.Deletion> deleted = partitions.stream()
-                    .map(partition -> StaleOffsets.Deletion.of(partition, before))
+            Set<DeletedTopicOffsets.Deletion> deleted = partitions.stream()
+                    .map(partition -> DeletedTopicOffsets.Deletion.of(partition, before))
                     .collect(Collectors.toSet());
             // Commits that wait for a takeover were accepted while their topic still existed.
             waits.afterWaitingRequests(index -> partition(index).ifPresent(late -> late.partitionsDeleted(deleted)));

@@ -337,7 +337,7 @@ public final class SteppedGroups implements AutoCloseable {
 
     void deletePartition(int partition) {
         groups.partitionsDeleted(
-                Set.of(StaleOffsets.Deletion.of(new TopicPartition(TOPIC, partition), topics.topics())));
+                Set.of(DeletedTopicOffsets.Deletion.of(new TopicPartition(TOPIC, partition), topics.topics())));
     }
 
     /** The committed offsets of the group, by partition. */

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The end of the {@link Hold} on one topic. Pure.
+ * The end of the hold ({@link HoldOverrides}) on one topic. Pure.
  *
  * @param saved the overrides that the hold has replaced
  * @param result the overrides that replace those of the hold; the brokers' defaults apply to the other keys
@@ -36,7 +36,7 @@ public record Release(String topic, Map<String, String> saved, Map<String, Strin
         for (String topic : current.topics()) {
             Map<String, String> config =
                     current.config(ConfigZnode.topicPath(topic)).orElse(Map.of());
-            if (Hold.isOn(config)) {
+            if (HoldOverrides.isOn(config)) {
                 List<Replica> logs = replicas.getOrDefault(topic, List.of());
                 SavedSettings settings = SavedSettings.of(backup, topic, current.topicId(topic), logs);
                 int partitions = current.assignments(topic).size();
@@ -48,7 +48,7 @@ public record Release(String topic, Map<String, String> saved, Map<String, Strin
                         < partitions) {
                     obstacles.add("a partition is in none of the listings");
                 }
-                if (Hold.isOn(settings.overrides())) {
+                if (HoldOverrides.isOn(settings.overrides())) {
                     obstacles.add("it was already on hold in the backup");
                 }
                 if (accepted.contains(topic)) {
@@ -62,8 +62,8 @@ public record Release(String topic, Map<String, String> saved, Map<String, Strin
                 }
                 Map<String, String> saved =
                         current.config(HoldZnode.path(topic)).orElse(settings.overrides());
-                Map<String, String> result = Hold.keysIn(Hold.lifted(config, saved));
-                if (Hold.hasConflictingLags(result)) {
+                Map<String, String> result = HoldOverrides.keysIn(HoldOverrides.lifted(config, saved));
+                if (HoldOverrides.hasConflictingLags(result)) {
                     obstacles.add("its min.compaction.lag.ms would exceed its max.compaction.lag.ms");
                 }
                 releases.add(new Release(topic, saved, result, obstacles));

@@ -80,7 +80,7 @@ public record RestoreSteps(ZnodeStore store, Backup backup, boolean execute) {
 
     /** Also removes what an interrupted run, or a topic that was deleted during its hold, has left. */
     private void forgetEndedHolds() {
-        Lists.partition(Hold.ended(store.read()), WINDOW).forEach(store::delete);
+        Lists.partition(HoldOverrides.ended(store.read()), WINDOW).forEach(store::delete);
     }
 
     private static void lift(OperatedCluster cluster, List<Release> releases) {
@@ -90,7 +90,7 @@ public record RestoreSteps(ZnodeStore store, Backup backup, boolean execute) {
                     .map(release -> configs.change(
                             ConfigZnode.EntityType.TOPICS,
                             release.topic(),
-                            config -> Hold.lifted(config, release.saved())))
+                            config -> HoldOverrides.lifted(config, release.saved())))
                     .toArray(CompletableFuture[]::new)));
         } catch (CompletionException e) {
             throw new CommandFailure(Background.reason(e), e);

@@ -83,9 +83,9 @@ final class RestoredZnodes {
 
     private void add(RestorePlan.RestoredTopic topic, int controllerEpoch) {
         put(ConfigZnode.topicPath(topic.name()), ConfigZnode.encode(topic.config()));
-        Hold.underlying(saved, topic.name())
-                .filter(own -> !Hold.isOn(own) && SavedSettings.isSameTopic(saved, topic.name(), topic.id()))
-                .ifPresent(own -> put(HoldZnode.path(topic.name()), ConfigZnode.encode(Hold.keysIn(own))));
+        HoldOverrides.underlying(saved, topic.name())
+                .filter(own -> !HoldOverrides.isOn(own) && SavedSettings.isSameTopic(saved, topic.name(), topic.id()))
+                .ifPresent(own -> put(HoldZnode.path(topic.name()), ConfigZnode.encode(HoldOverrides.keysIn(own))));
         Assignment[] assignments = topic.partitions().stream()
                 .map(partition -> Assignment.of(partition.replicas()))
                 .toArray(Assignment[]::new);

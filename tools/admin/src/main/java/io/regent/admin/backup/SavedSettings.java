@@ -34,7 +34,7 @@ record SavedSettings(Map<String, String> overrides, List<String> doubts) {
 
     static SavedSettings of(ZnodeTree saved, String topic, TopicId id, List<Replica> replicas) {
         Optional<Map<String, String>> known =
-                Hold.underlying(saved, topic).filter(config -> isSameTopic(saved, topic, id));
+                HoldOverrides.underlying(saved, topic).filter(config -> isSameTopic(saved, topic, id));
         if (known.isEmpty()) {
             boolean wasCompacted =
                     replicas.stream().anyMatch(replica -> replica.log().compacted());

@@ -119,7 +119,7 @@ record TopicRestore(
         return Optional.of(new RestoredTopic(
                 name,
                 id,
-                Hold.on(name, settings.overrides()),
+                HoldOverrides.on(name, settings.overrides()),
                 partitions.stream().map(logs -> partition(logs, spare)).toList()));
     }
 

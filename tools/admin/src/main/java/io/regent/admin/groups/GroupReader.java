@@ -6,7 +6,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClusterClient;
-import io.regent.admin.reading.Coordinated;
+import io.regent.admin.reading.CoordinatorGroups;
 import io.regent.admin.reading.GroupOffsets;
 import io.regent.admin.topics.OffsetReader;
 import io.regent.broker.group.outline.CoordinatorClient;
@@ -140,9 +140,9 @@ public final class GroupReader {
     }
 
     /** Fails on any error but a denial. */
-    private static Coordinated describeOn(BrokerProbe broker, Set<String> names, Predicate<TopicPartition> exists)
+    private static CoordinatorGroups describeOn(BrokerProbe broker, Set<String> names, Predicate<TopicPartition> exists)
             throws IOException {
-        Coordinated found = Coordinated.read(
+        CoordinatorGroups found = CoordinatorGroups.read(
                 broker,
                 group -> names.isEmpty() ? READERS.contains(group.protocolType()) : names.contains(group.groupId()),
                 exists);

@@ -10,7 +10,7 @@ import io.regent.admin.output.TextTable;
 import io.regent.admin.reading.Group;
 import io.regent.admin.reading.Group.Position;
 import io.regent.admin.reading.GroupOffsets;
-import io.regent.admin.reading.Known;
+import io.regent.admin.reading.OptionalLongs;
 import io.regent.admin.reading.Logs;
 import io.regent.admin.topics.Selection;
 import io.regent.broker.group.outline.GroupOutline;
@@ -63,7 +63,7 @@ public record GroupReport(
      * the consumers' own {@code auto.offset.reset} decides whether they will be read.
      */
     private OptionalLong uncommitted() {
-        return Known.sum(
+        return OptionalLongs.sum(
                 partitions,
                 each -> each.committed().isPresent()
                         ? OptionalLong.of(0)

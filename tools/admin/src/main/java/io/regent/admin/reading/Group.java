@@ -65,6 +65,6 @@ public record Group(String id, int coordinator, Optional<Details> details) {
                 .toList();
         return lags.isEmpty()
                 ? OptionalLong.empty()
-                : Known.sum(lags, lag -> lag.orElse(0) < 0 ? OptionalLong.of(0) : lag);
+                : OptionalLongs.sum(lags, lag -> lag.orElse(0) < 0 ? OptionalLong.of(0) : lag);
     }
 }

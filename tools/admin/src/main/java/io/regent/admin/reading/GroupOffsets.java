@@ -41,7 +41,7 @@ public record GroupOffsets(GroupOutline group, Map<TopicPartition, Long> committ
                 .map(partition -> new Group.Position(
                         partition.topic(),
                         partition.partition(),
-                        Known.of(committed.get(partition)),
+                        OptionalLongs.of(committed.get(partition)),
                         ends.apply(partition),
                         Optional.ofNullable(readers.get(partition))))
                 .sorted(Comparator.comparing(Group.Position::topic).thenComparingInt(Group.Position::partition))

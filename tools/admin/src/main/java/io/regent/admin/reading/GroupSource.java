@@ -68,8 +68,8 @@ final class GroupSource implements Reading.Source<Groups> {
     private Groups read(Layout layout) throws InterruptedException {
         MetadataSnapshot now = layout.snapshot();
         Set<String> problems = new LinkedHashSet<>(layout.problems());
-        SortedMap<Integer, Coordinated> answers = brokers.ask(
-                new Question<>("groups", 0, broker -> Coordinated.read(broker, group -> true, now::contains)),
+        SortedMap<Integer, CoordinatorGroups> answers = brokers.ask(
+                new Question<>("groups", 0, broker -> CoordinatorGroups.read(broker, group -> true, now::contains)),
                 now,
                 coordinators(now, problems),
                 problems);
@@ -114,7 +114,7 @@ final class GroupSource implements Reading.Source<Groups> {
     }
 
     private Table<String, Integer, Long> ends(
-            MetadataSnapshot now, Collection<Coordinated> answers, Set<String> problems) throws InterruptedException {
+            MetadataSnapshot now, Collection<CoordinatorGroups> answers, Set<String> problems) throws InterruptedException {
         Table<String, Integer, TopicPartition> partitions = HashBasedTable.create();
         answers.stream()
                 .flatMap(answer -> answer.groups().stream())
@@ -140,7 +140,7 @@ final class GroupSource implements Reading.Source<Groups> {
     /** It leaves out deleted partitions, whose offsets a coordinator may still have. */
     private static Group.Details details(MetadataSnapshot now, GroupOffsets state, Table<String, Integer, Long> ends) {
         List<Group.Position> positions =
-                state.positions(state.partitions().filter(now::contains), partition -> Known.of(ends, partition));
+                state.positions(state.partitions().filter(now::contains), partition -> OptionalLongs.of(ends, partition));
         long committed =
                 state.committed().keySet().stream().filter(now::contains).count();
         return new Group.Details(

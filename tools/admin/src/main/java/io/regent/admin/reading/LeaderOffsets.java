@@ -94,7 +94,7 @@ public record LeaderOffsets(Table<String, Integer, Long> offsets, Set<Errors> er
     }
 
     public OptionalLong of(TopicPartition partition) {
-        return Known.of(offsets, partition);
+        return OptionalLongs.of(offsets, partition);
     }
 
     /** The partitions that have a live leader, by its id. */

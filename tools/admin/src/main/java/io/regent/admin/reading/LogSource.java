@@ -63,9 +63,9 @@ final class LogSource implements Reading.Source<Logs> {
                     topic.name(),
                     new Logs.OfTopic(
                             topic.id(),
-                            Known.sum(partitions.values(), Logs.OfPartition::bytes),
+                            OptionalLongs.sum(partitions.values(), Logs.OfPartition::bytes),
                             bytesOnDisk(topic, answers),
-                            Known.sum(partitions.values(), Logs.OfPartition::records),
+                            OptionalLongs.sum(partitions.values(), Logs.OfPartition::records),
                             rate.recordsPerSecond(),
                             rate.bytesPerSecond(),
                             partitions));
@@ -107,9 +107,9 @@ final class LogSource implements Reading.Source<Logs> {
     }
 
     private static OptionalLong bytesOnDisk(TopicMetadata topic, Map<Integer, BrokerLogs> answers) {
-        return Known.sum(topic.partitions().toList(), state -> {
+        return OptionalLongs.sum(topic.partitions().toList(), state -> {
             TopicPartition partition = new TopicPartition(topic.name(), state.partition());
-            return Known.sum(
+            return OptionalLongs.sum(
                     state.replicas(),
                     broker -> answers.containsKey(broker) ? answers.get(broker).size(partition) : OptionalLong.empty());
         });

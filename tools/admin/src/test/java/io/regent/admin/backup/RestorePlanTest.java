@@ -266,9 +266,9 @@ class RestorePlanTest {
         config("topics/t", own);
         logs("t", 0, ID, 1, 2);
         assertThat(restored(0).config("/config/topics/t").orElseThrow())
-                .containsEntry("retention.ms", Hold.VALUE)
-                .containsEntry("retention.bytes", Hold.VALUE)
-                .containsEntry("max.compaction.lag.ms", Hold.VALUE)
+                .containsEntry("retention.ms", HoldOverrides.VALUE)
+                .containsEntry("retention.bytes", HoldOverrides.VALUE)
+                .containsEntry("max.compaction.lag.ms", HoldOverrides.VALUE)
                 .containsEntry("min.cleanable.dirty.ratio", "01.0")
                 .containsEntry("unclean.leader.election.enable", "fAlSe");
         assertThat(release(restored(0), Set.of("t")).obstacles()).containsExactly("a partition has no leader");
@@ -299,12 +299,12 @@ class RestorePlanTest {
         config("topics/t", Map.of("retention.ms", "5"));
         logs("t", 0, ID, 1, 2);
         ZnodeTree now = running();
-        assertThat(Hold.ended(now)).isEmpty();
+        assertThat(HoldOverrides.ended(now)).isEmpty();
         now.znodes().put("/config/topics/t", SavedZnode.of(ConfigZnode.encode(Map.of()), List.of()));
 
         assertThat(Release.of(saved, listings(), now, Set.of())).isEmpty();
-        assertThat(Hold.underlying(now, "t")).contains(Map.of());
-        assertThat(Hold.ended(now)).containsExactly("/regent/hold/t", "/regent/hold");
+        assertThat(HoldOverrides.underlying(now, "t")).contains(Map.of());
+        assertThat(HoldOverrides.ended(now)).containsExactly("/regent/hold/t", "/regent/hold");
     }
 
     @Test
@@ -312,7 +312,7 @@ class RestorePlanTest {
         config("topics/t", Map.of("max.compaction.lag.ms", "5"));
         logs("t", 0, ID, 1, 2);
         ZnodeTree now = running();
-        byte[] changed = ConfigZnode.encode(Hold.on("t", Map.of("min.compaction.lag.ms", "6")));
+        byte[] changed = ConfigZnode.encode(HoldOverrides.on("t", Map.of("min.compaction.lag.ms", "6")));
         now.znodes().put("/config/topics/t", SavedZnode.of(changed, List.of()));
 
         assertThat(release(now, Set.of("t")).obstacles())

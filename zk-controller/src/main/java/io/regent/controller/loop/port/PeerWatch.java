@@ -156,12 +156,12 @@ public interface PeerWatch extends AutoCloseable {
      * Whether the node may have died within the last moment, before ZooKeeper can know it. Becomes false again soon,
      * whether or not the node is dead. Any thread.
      */
-    default boolean isSuspect(int brokerId) {
+    default boolean mayHaveJustDied(int brokerId) {
         return false;
     }
 
-    /** Whether {@link #isSuspect} holds for any node. Any thread. */
-    default boolean hasSuspects() {
+    /** Whether {@link #mayHaveJustDied} holds for any node. Any thread. */
+    default boolean hasRecentDisconnects() {
         return false;
     }
 

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.loop.port.Standing;
-import io.regent.controller.loop.port.Standing.ControllerKind;
+import io.regent.controller.loop.port.Replaceability;
+import io.regent.controller.loop.port.Replaceability.ControllerKind;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.znode.BadZnodeException;
@@ -84,7 +84,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
     private final Set<String> watched = new HashSet<>();
 
     private volatile boolean suspected;
-    private Standing standing = Standing.UNKNOWN;
+    private Replaceability replaceability = Replaceability.UNKNOWN;
     private boolean unregistered;
     private long closedMs;
     private boolean reading;
@@ -113,8 +113,8 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
     }
 
     /** The reports against this broker, the controller or the live brokers have changed. */
-    public void standingChanged(Standing now) {
-        standing = now;
+    public void replaceabilityChanged(Replaceability now) {
+        replaceability = now;
         boolean wasSuspected = suspected;
         boolean reported = now.reported() && (wasSuspected || now.controller() == ControllerKind.OTHER_REGENT_NODE);
         suspected = (unregistered || reported) && now.controller() != ControllerKind.KAFKA;
@@ -135,13 +135,13 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
     @Override
     public void lost() {
         unregistered = true;
-        standingChanged(standing);
+        replaceabilityChanged(replaceability);
     }
 
     @Override
     public void registered(long epoch) {
         unregistered = false;
-        standingChanged(standing);
+        replaceabilityChanged(replaceability);
     }
 
     @Override
@@ -211,7 +211,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
         boolean awaitsSuccessor = suspected
                 && waitedMs < SUCCESSOR_WAIT_MS
                 && led.stored
-                        .filter(state -> state.isr().stream().anyMatch(standing.otherLiveBrokers()::contains))
+                        .filter(state -> state.isr().stream().anyMatch(replaceability.otherLiveBrokers()::contains))
                         .isPresent();
         return led.open || (!reading && watched.contains(led.path) && !awaitsSuccessor);
     }

@@ -1,16 +1,16 @@
 package io.regent.controller.zk.registry;
 
-import static io.regent.controller.loop.port.Standing.ControllerKind.KAFKA;
-import static io.regent.controller.loop.port.Standing.ControllerKind.OTHER_REGENT_NODE;
-import static io.regent.controller.loop.port.Standing.ControllerKind.THIS_NODE;
-import static io.regent.controller.loop.port.Standing.ControllerKind.UNKNOWN;
+import static io.regent.controller.loop.port.Replaceability.ControllerKind.KAFKA;
+import static io.regent.controller.loop.port.Replaceability.ControllerKind.OTHER_REGENT_NODE;
+import static io.regent.controller.loop.port.Replaceability.ControllerKind.THIS_NODE;
+import static io.regent.controller.loop.port.Replaceability.ControllerKind.UNKNOWN;
 import static io.regent.controller.zk.registry.WriteFence.COMMIT_WAIT_MS;
 import static io.regent.controller.zk.registry.WriteFence.SUCCESSOR_WAIT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.loop.port.Standing;
-import io.regent.controller.loop.port.Standing.ControllerKind;
+import io.regent.controller.loop.port.Replaceability;
+import io.regent.controller.loop.port.Replaceability.ControllerKind;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
@@ -79,11 +79,11 @@ class WriteFenceTest {
     }
 
     private void report(ControllerKind kind, Integer... live) {
-        fence.standingChanged(new Standing(true, kind, Set.of(live)));
+        fence.replaceabilityChanged(new Replaceability(true, kind, Set.of(live)));
     }
 
     private void withdrawReports() {
-        fence.standingChanged(new Standing(false, OTHER_REGENT_NODE, Set.of(2, 3)));
+        fence.replaceabilityChanged(new Replaceability(false, OTHER_REGENT_NODE, Set.of(2, 3)));
     }
 
     private boolean isOpen() {
@@ -277,11 +277,11 @@ class WriteFenceTest {
             ZkSession own = real.session("broker");
             WriteFence guarded = new WriteFence(own, 1, () -> Map.of(PARTITION, 0, denied, 0));
 
-            own.thread().execute(() -> guarded.standingChanged(new Standing(true, OTHER_REGENT_NODE, Set.of())));
+            own.thread().execute(() -> guarded.replaceabilityChanged(new Replaceability(true, OTHER_REGENT_NODE, Set.of())));
             await().until(() ->
                     !guarded.allowsWrites(denied, 0, Set.of(1, 2)) && guarded.allowsWrites(PARTITION, 0, Set.of(1, 2)));
 
-            own.thread().execute(() -> guarded.standingChanged(new Standing(false, OTHER_REGENT_NODE, Set.of())));
+            own.thread().execute(() -> guarded.replaceabilityChanged(new Replaceability(false, OTHER_REGENT_NODE, Set.of())));
             await().until(() -> guarded.allowsWrites(denied, 0, Set.of(1, 2)));
         }
     }

@@ -30,7 +30,7 @@ import org.apache.kafka.common.internals.Topic;
  * <p>A hold has the plain spelling if 0.10.0 began it, or if a tool has written back all settings as it read them. It
  * is then recognized by its values.
  */
-final class Hold {
+final class HoldOverrides {
     static final String VALUE = ClusterIdZnode.Restore.HOLD_TEXT;
 
     private static final String PLAIN = Long.toString(ClusterIdZnode.Restore.HOLD);
@@ -49,7 +49,7 @@ final class Hold {
             Map.entry(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG, new Spelling("01.0", "1.0")),
             Map.entry(UNCLEAN, new Spelling("fAlSe", "false")));
 
-    private Hold() {}
+    private HoldOverrides() {}
 
     /**
      * Puts a topic on hold. With the minimum lag, brokers reject every maximum lag that an operator may want. So only
@@ -118,7 +118,7 @@ final class Hold {
     static List<String> ended(ZnodeTree tree) {
         Set<String> needed = tree.topics().stream()
                 .filter(topic -> tree.config(ConfigZnode.topicPath(topic))
-                        .filter(Hold::isOn)
+                        .filter(HoldOverrides::isOn)
                         .isPresent())
                 .map(HoldZnode::path)
                 .collect(Collectors.toSet());

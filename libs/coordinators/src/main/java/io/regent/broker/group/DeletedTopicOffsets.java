@@ -50,8 +50,9 @@ import org.slf4j.LoggerFactory;
  * incarnation, as in an open transaction. Used by the partition's events and its loader only, except for
  * {@link #hasMissing}.
  */
-final class StaleOffsets {
-    private static final Logger LOG = LoggerFactory.getLogger(StaleOffsets.class);
+final class DeletedTopicOffsets {
+    // Operators configure the level by this name.
+    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.group.StaleOffsets");
 
     /** The pause after a failed read of ZooKeeper. */
     static final long RETRY_MS = 2_000;
@@ -85,7 +86,7 @@ final class StaleOffsets {
     private CompletableFuture<Void> lookup = CompletableFuture.completedFuture(null);
 
     /** @param remover writes and applies the tombstones of these keys */
-    StaleOffsets(
+    DeletedTopicOffsets(
             GroupPartition.Environment environment,
             GroupCoordinatorShard groups,
             UnreplicatedWrites unreplicated,
@@ -272,7 +273,7 @@ final class StaleOffsets {
         environment.timer().add(new TimerTask(RETRY_MS) {
             @Override
             public void run() {
-                events.execute(StaleOffsets.this::endLookup);
+                events.execute(DeletedTopicOffsets.this::endLookup);
             }
         });
     }

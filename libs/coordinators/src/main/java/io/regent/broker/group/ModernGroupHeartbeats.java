@@ -23,7 +23,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCon
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Serves a client's heartbeats for consumer groups (KIP-848) and streams groups (KIP-1071). Any thread may call it. */
-public record Heartbeats(GroupRequests groups, FeatureGate features, GroupClient client) {
+public record ModernGroupHeartbeats(GroupRequests groups, FeatureGate features, GroupClient client) {
     /** The future never fails: errors are codes in the response. */
     public CompletableFuture<Kafka4Response> serve(Kafka4Request request) {
         CompletableFuture<Kafka4Response> response;
@@ -103,7 +103,7 @@ public record Heartbeats(GroupRequests groups, FeatureGate features, GroupClient
             return CompletableFuture.completedFuture(response);
         }
         List<CreatableTopic> missing = result.creatableTopics().values().stream()
-                .map(Heartbeats::creatable)
+                .map(ModernGroupHeartbeats::creatable)
                 .toList();
         // Within two intervals, each member sends a heartbeat and learns of a failure.
         return client.createTopics(missing, 2L * response.heartbeatIntervalMs())

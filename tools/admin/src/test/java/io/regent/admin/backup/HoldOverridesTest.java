@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class HoldTest {
+class HoldOverridesTest {
     private static final String UNCLEAN = "unclean.leader.election.enable";
     private static final Map<String, String> SAVED = Map.of("retention.ms", "5", UNCLEAN, "true");
 
@@ -24,13 +24,13 @@ class HoldTest {
         UNCLEAN + ",false"
     })
     void anOperatorsValueOutlastsRepeatedReleases(String key, String value) {
-        Map<String, String> held = Hold.on("t", SAVED);
+        Map<String, String> held = HoldOverrides.on("t", SAVED);
         held.put(key, value);
         LogConfig.validateValues(new LogConfig(held).values());
 
-        Map<String, String> lifted = Hold.lifted(Hold.lifted(held, SAVED), SAVED);
+        Map<String, String> lifted = HoldOverrides.lifted(HoldOverrides.lifted(held, SAVED), SAVED);
 
-        assertThat(Hold.isOn(lifted)).isFalse();
+        assertThat(HoldOverrides.isOn(lifted)).isFalse();
         assertThat(parsed(lifted)).containsEntry(key, value);
         assertThat(Maps.filterKeys(lifted, other -> !other.equals(key)))
                 .isEqualTo(Maps.filterKeys(SAVED, other -> !other.equals(key)));
@@ -51,19 +51,19 @@ class HoldTest {
                 UNCLEAN,
                 "false");
 
-        assertThat(Hold.lifted(held, SAVED)).isEqualTo(Map.of("retention.ms", "5", UNCLEAN, "false"));
-        assertThat(Hold.lifted(held, Map.of())).isEmpty();
+        assertThat(HoldOverrides.lifted(held, SAVED)).isEqualTo(Map.of("retention.ms", "5", UNCLEAN, "false"));
+        assertThat(HoldOverrides.lifted(held, Map.of())).isEmpty();
     }
 
     @Test
     void aHoldEndsAfterAToolHasWrittenBackWhatItRead() {
-        assertThat(Hold.lifted(parsed(Hold.on("t", SAVED)), SAVED))
+        assertThat(HoldOverrides.lifted(parsed(HoldOverrides.on("t", SAVED)), SAVED))
                 .isEqualTo(Map.of("retention.ms", "5", UNCLEAN, "false"));
     }
 
     @Test
     void internalTopicsHaveTheLagByWhichCoordinatorsRecognizeAHold() {
-        assertThat(new LogConfig(Hold.on(Topic.GROUP_METADATA_TOPIC_NAME, Map.of())).compactionLagMs)
+        assertThat(new LogConfig(HoldOverrides.on(Topic.GROUP_METADATA_TOPIC_NAME, Map.of())).compactionLagMs)
                 .isEqualTo(ClusterIdZnode.Restore.HOLD);
     }
 

@@ -7,8 +7,8 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /** Arithmetic on numbers that may not be known. Pure functions. */
-public final class Known {
-    private Known() {}
+public final class OptionalLongs {
+    private OptionalLongs() {}
 
     /** @param number null if it is not known */
     public static OptionalLong of(Long number) {
@@ -19,7 +19,7 @@ public final class Known {
         return of(numbers.get(partition.topic(), partition.partition()));
     }
 
-    /** Known if every part is. */
+    /** The sum is known only if every part is. */
     public static <T> OptionalLong sum(Collection<T> parts, Function<T, OptionalLong> number) {
         long sum = 0;
         for (T part : parts) {

@@ -16,12 +16,12 @@ import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class SuspectLeadersTest {
+class DoubtfulLeadersTest {
     private static final Map<String, Uuid> IDS = Map.of("orders", Uuid.randomUuid(), "bills", Uuid.randomUuid());
 
     private final MetadataCache cache = new MetadataCache();
-    private final Set<Integer> suspects = ConcurrentHashMap.newKeySet();
-    private final SuspectLeaders leaders = new SuspectLeaders(cache, suspects::contains, 60_000);
+    private final Set<Integer> doubtful = ConcurrentHashMap.newKeySet();
+    private final DoubtfulLeaders leaders = new DoubtfulLeaders(cache, doubtful::contains, 60_000);
 
     private List<Integer> live = List.of(1, 2);
 
@@ -54,13 +54,13 @@ class SuspectLeadersTest {
     }
 
     @Test
-    void nothingWaitsWhileNobodyIsSuspect() {
+    void nothingWaitsWhileNoLeaderIsDoubtful() {
         assertThat(leaders.awaitFailover(() -> List.of("orders", "bills"))).isDone();
     }
 
     @Test
-    void theAnswerWaitsUntilAnotherBrokerLeadsThePartitionsOfASuspect() throws Exception {
-        suspects.add(1);
+    void theAnswerWaitsUntilAnotherBrokerLeadsThePartitionsOfADoubtfulLeader() throws Exception {
+        doubtful.add(1);
         CompletableFuture<Void> settled = leaders.awaitFailover(() -> List.of("orders"));
         assertThat(settled).isNotDone();
 
@@ -70,43 +70,43 @@ class SuspectLeadersTest {
     }
 
     @Test
-    void topicsThatNoSuspectLeadsAreAnsweredAtOnce() {
-        suspects.add(1);
+    void topicsWithoutADoubtfulLeaderAreAnsweredAtOnce() {
+        doubtful.add(1);
 
         assertThat(leaders.awaitFailover(() -> List.of("bills", "nowhere"))).isDone();
     }
 
     @Test
     void aPartitionWithoutALeaderIsNotWaitedFor() {
-        suspects.add(1);
+        doubtful.add(1);
         lead("orders", -1, 5);
 
         assertThat(leaders.awaitFailover(() -> List.of("orders"))).isDone();
     }
 
     @Test
-    void theWaitEndsWhenTheSuspectIsAlive() throws Exception {
-        suspects.add(1);
+    void theWaitEndsWhenTheDoubtfulLeaderIsAlive() throws Exception {
+        doubtful.add(1);
         CompletableFuture<Void> settled = leaders.awaitFailover(() -> List.of("orders"));
         assertThat(settled).isNotDone();
 
-        suspects.clear();
+        doubtful.clear();
 
         settled.get(10, TimeUnit.SECONDS);
     }
 
     @Test
     void theWaitEndsAtItsTimeout() throws Exception {
-        suspects.add(1);
+        doubtful.add(1);
 
-        new SuspectLeaders(cache, suspects::contains)
+        new DoubtfulLeaders(cache, doubtful::contains)
                 .awaitFailover(() -> List.of("orders"))
                 .get(10, TimeUnit.SECONDS);
     }
 
     @Test
     void aSinglePartitionWaitsOnlyForItsOwnLeader() throws Exception {
-        suspects.add(1);
+        doubtful.add(1);
         assertThat(leaders.awaitFailoverOf(List.of(new TopicPartition("bills", 0), new TopicPartition("orders", 1))))
                 .isDone();
         CompletableFuture<Void> settled = leaders.awaitFailoverOf(List.of(new TopicPartition("orders", 0)));

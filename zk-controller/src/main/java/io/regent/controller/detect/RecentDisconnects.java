@@ -7,10 +7,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * The nodes whose last connection closed a moment ago: they may be dead, and ZooKeeper cannot know it yet. No decision
  * depends on it; callers may wait a moment before they respond. Any thread.
  */
-final class Suspects {
+final class RecentDisconnects {
 
     /**
-     * How long a node stays suspect. By then a dead node has been replaced even in a large or slow cluster, or the
+     * How long a disconnect counts as recent. By then a dead node has been replaced even in a large or slow cluster, or the
      * failover takes a whole session timeout, which is too long to wait. With a shorter time, a broker would end the
      * wait of its clients early, and send them to the dead node.
      */
@@ -19,7 +19,7 @@ final class Suspects {
     /** Bounded by the number of nodes ever watched. */
     private final Map<Integer, Long> sinceMs = new ConcurrentHashMap<>();
 
-    /** The node's last connection closed. Does not prolong a suspicion that still lasts. */
+    /** The node's last connection closed. If an earlier disconnect is still recent, its time is kept. */
     void add(int brokerId, long nowMs) {
         sinceMs.merge(brokerId, nowMs, (known, now) -> isFresh(known, now) ? known : now);
     }

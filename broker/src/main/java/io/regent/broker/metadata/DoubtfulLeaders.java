@@ -17,33 +17,33 @@ import org.apache.kafka.common.TopicPartition;
  * one. The price: later responses on the same connection, which are sent in order, are delayed as well, by
  * {@link #MAX_DELAY_MS} at most. Any thread may call it; none is blocked.
  */
-public final class SuspectLeaders {
+public final class DoubtfulLeaders {
     /**
      * Longer than the election of new leaders takes, even after one of ZooKeeper's. After that a client is better
      * served by another broker.
      */
     static final long MAX_DELAY_MS = 2_000;
 
-    /** How often it checks whether a suspect is alive after all, which no UpdateMetadata reports. */
+    /** How often it checks whether a doubtful leader is alive after all, which no UpdateMetadata reports. */
     private static final long LOOK_MS = 50;
 
     private final MetadataCache metadata;
-    private final IntPredicate suspect;
+    private final IntPredicate mayHaveJustDied;
     private final long patienceMs;
 
-    /** @param suspect whether a broker may have died a moment ago; soon false again, whether it died or not */
-    public SuspectLeaders(MetadataCache metadata, IntPredicate suspect) {
-        this(metadata, suspect, MAX_DELAY_MS);
+    /** @param mayHaveJustDied whether a broker may have died a moment ago; soon false again, whether it died or not */
+    public DoubtfulLeaders(MetadataCache metadata, IntPredicate mayHaveJustDied) {
+        this(metadata, mayHaveJustDied, MAX_DELAY_MS);
     }
 
-    SuspectLeaders(MetadataCache metadata, IntPredicate suspect, long patienceMs) {
+    DoubtfulLeaders(MetadataCache metadata, IntPredicate mayHaveJustDied, long patienceMs) {
         this.metadata = metadata;
-        this.suspect = suspect;
+        this.mayHaveJustDied = mayHaveJustDied;
         this.patienceMs = patienceMs;
     }
 
     /**
-     * Waits while a partition of these topics is led by a suspect.
+     * Waits while a partition of these topics is led by a broker that may have just died.
      *
      * @param topics names the topics; called again when the cluster has changed
      * @return completes at once when there is nothing to wait for, else on a thread of its own; it never fails
@@ -76,7 +76,7 @@ public final class SuspectLeaders {
         return partitions
                 .apply(now)
                 .filter(PartitionMetadata::hasLeader)
-                .anyMatch(partition -> suspect.test(partition.leader()) || awaitsSuccessor(now, partition));
+                .anyMatch(partition -> mayHaveJustDied.test(partition.leader()) || awaitsSuccessor(now, partition));
     }
 
     /**

@@ -21,7 +21,7 @@ import java.util.OptionalLong;
  *
  * <p>Confined to its event loop.
  */
-final class Heartbeat {
+final class PeerHeartbeat {
 
     interface Listener {
         /** The process accepts connections but does not respond. */
@@ -96,7 +96,7 @@ final class Heartbeat {
     /** A peer counts as slow for a timeout after a delayed response. */
     private long slowUntilMs = Long.MIN_VALUE;
 
-    Heartbeat(
+    PeerHeartbeat(
             EventLoop loop,
             int brokerId,
             Endpoint endpoint,
@@ -188,7 +188,7 @@ final class Heartbeat {
      * Inherits the silence of the peer's previous registration. The silence lasts until the peer responds under its new
      * registration.
      */
-    void continueFrom(Heartbeat previous, boolean isSameProcess) {
+    void continueFrom(PeerHeartbeat previous, boolean isSameProcess) {
         silent = previous.silent;
         accepts = previous.accepts;
         if (isSameProcess) {

@@ -1,37 +1,37 @@
 package io.regent.controller.detect.verdict;
 
-import io.regent.controller.loop.port.Standing;
-import io.regent.controller.loop.port.Standing.ControllerKind;
+import io.regent.controller.loop.port.Replaceability;
+import io.regent.controller.loop.port.Replaceability.ControllerKind;
 import io.regent.metadata.BrokerRegistration;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Derives this node's {@link Standing} from what the loop has read, and passes each change to a listener. Used by the
+ * Derives this node's {@link Replaceability} from what the loop has read, and passes each change to a listener. Used by the
  * loop only.
  */
-public final class StandingReporter {
+public final class ReplaceabilityReporter {
 
     private final int nodeId;
     private final Peers peers;
     private final SilentNodes silentNodes;
 
-    private Consumer<Standing> listener = standing -> {};
-    private Standing last = Standing.UNKNOWN;
-    private int controllerId = Standing.NO_CONTROLLER;
+    private Consumer<Replaceability> listener = replaceability -> {};
+    private Replaceability last = Replaceability.UNKNOWN;
+    private int controllerId = Replaceability.NO_CONTROLLER;
 
-    public StandingReporter(int nodeId, Peers peers, SilentNodes silentNodes) {
+    public ReplaceabilityReporter(int nodeId, Peers peers, SilentNodes silentNodes) {
         this.nodeId = nodeId;
         this.peers = peers;
         this.silentNodes = silentNodes;
     }
 
-    public void setListener(Consumer<Standing> newListener) {
+    public void setListener(Consumer<Replaceability> newListener) {
         listener = newListener;
     }
 
-    /** @param owner the node that holds {@code /controller}, or {@link Standing#NO_CONTROLLER} */
+    /** @param owner the node that holds {@code /controller}, or {@link Replaceability#NO_CONTROLLER} */
     public void controllerObserved(int owner) {
         controllerId = owner;
         update();
@@ -39,7 +39,7 @@ public final class StandingReporter {
 
     /** Called after the registrations or the witnesses' reports have changed. */
     public void update() {
-        Standing now = new Standing(silentNodes.isThisNodeSuspected(), controllerKind(), otherLiveBrokers());
+        Replaceability now = new Replaceability(silentNodes.isThisNodeSuspected(), controllerKind(), otherLiveBrokers());
         if (!now.equals(last)) {
             last = now;
             listener.accept(now);

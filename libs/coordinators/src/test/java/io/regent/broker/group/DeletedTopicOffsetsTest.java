@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A deleted topic loses its offsets whatever its coordinator has missed, and a live topic never does. */
-class StaleOffsetsTest {
+class DeletedTopicOffsetsTest {
     private static final String GROUP = "readers";
     private static final Uuid OLD = new Uuid(7, 1);
     private static final Uuid NEW = new Uuid(7, 2);
@@ -293,7 +293,7 @@ class StaleOffsetsTest {
 
         assertThat(groups.offsets("another group")).isEmpty();
         assertThatAFetchMustBeRetried();
-        groups.expire(StaleOffsets.RETRY_MS);
+        groups.expire(DeletedTopicOffsets.RETRY_MS);
         zooKeeperHas(OLD);
         assertThat(groups.offsets(GROUP)).isEqualTo(COMMITTED);
     }
@@ -356,7 +356,7 @@ class StaleOffsetsTest {
 
     private void announceDeletion(Uuid id) {
         groups.topics.forget();
-        groups.partition().partitionsDeleted(Set.of(new StaleOffsets.Deletion(Incarnation.of(TOPIC, id), 0)));
+        groups.partition().partitionsDeleted(Set.of(new DeletedTopicOffsets.Deletion(Incarnation.of(TOPIC, id), 0)));
     }
 
     private void zooKeeperHas(Uuid id) {

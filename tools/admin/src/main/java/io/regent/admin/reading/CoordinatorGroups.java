@@ -23,11 +23,11 @@ import org.apache.kafka.common.requests.OffsetFetchResponse;
  * @param listError why the list of groups may be incomplete
  * @param failed the error of each group that is listed, but cannot be read
  */
-public record Coordinated(Errors listError, List<GroupOffsets> groups, Map<String, Errors> failed) {
+public record CoordinatorGroups(Errors listError, List<GroupOffsets> groups, Map<String, Errors> failed) {
     private record Offsets(Errors error, Map<TopicPartition, Long> committed) {}
 
     /** @param exists whether the cluster has a partition */
-    public static Coordinated read(
+    public static CoordinatorGroups read(
             Connection coordinator, Predicate<ListedGroup> isWanted, Predicate<TopicPartition> exists)
             throws IOException {
         CoordinatorClient client = new CoordinatorClient(coordinator, exists);
@@ -48,7 +48,7 @@ public record Coordinated(Errors listError, List<GroupOffsets> groups, Map<Strin
                 }
             }
         }
-        return new Coordinated(Errors.forCode(listed.errorCode()), groups, failed);
+        return new CoordinatorGroups(Errors.forCode(listed.errorCode()), groups, failed);
     }
 
     List<String> problems(int broker) {

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 
 /** The peer is a plain server socket: its kernel accepts connections, and the test decides whether it responds. */
 @Tag("thorough")
-class HeartbeatTest {
+class PeerHeartbeatTest {
 
     private static final int PATIENCE_MS = 10_000;
 

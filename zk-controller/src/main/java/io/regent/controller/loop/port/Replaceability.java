@@ -9,12 +9,12 @@ import java.util.Set;
  * @param controller what kind of node holds {@code /controller}
  * @param otherLiveBrokers the other brokers that are registered, and are not suspected for their silence
  */
-public record Standing(boolean reported, ControllerKind controller, Set<Integer> otherLiveBrokers) {
+public record Replaceability(boolean reported, ControllerKind controller, Set<Integer> otherLiveBrokers) {
 
     public static final int NO_CONTROLLER = -1;
 
-    /** The standing of a node that has read nothing yet. */
-    public static final Standing UNKNOWN = new Standing(false, ControllerKind.UNKNOWN, Set.of());
+    /** The value for a node that has read nothing yet. */
+    public static final Replaceability UNKNOWN = new Replaceability(false, ControllerKind.UNKNOWN, Set.of());
 
     /** The kinds of nodes that can hold {@code /controller}. */
     public enum ControllerKind {
@@ -25,7 +25,7 @@ public record Standing(boolean reported, ControllerKind controller, Set<Integer>
         KAFKA
     }
 
-    public Standing {
+    public Replaceability {
         otherLiveBrokers = Set.copyOf(otherLiveBrokers);
     }
 }

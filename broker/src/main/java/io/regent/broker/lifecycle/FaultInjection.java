@@ -1,7 +1,7 @@
 package io.regent.broker.lifecycle;
 
 /** Makes a broker look as if its process hung or died, in a JVM that continues to run. Thread-safe. */
-public interface ProcessFaults {
+public interface FaultInjection {
     /** Blocks every thread that sends a request or a response, until {@link #resume}. */
     void hang();
 

@@ -128,7 +128,7 @@ class MarkerOutboxTest {
     }
 
     @Test
-    void onlyAPartitionThatZooKeeperHasNotIsGivenUp() {
+    void aMarkerIsDroppedForADeletedTopicButNotForAnUnannouncedOne() {
         coordinator.leaders.clear();
         coordinator.deleted.add(ORDERS);
         commit("of a deleted topic", ORDERS);

@@ -35,7 +35,7 @@ public final class OffsetReader {
     private final List<ToLongFunction<TopicPartition>> timestamps;
     /** For each partition, an offset for each timestamp. */
     private final Map<TopicPartition, List<OptionalLong>> found = new HashMap<>();
-    /** Those of the last attempt. */
+    /** The failures of the last attempt to read the offsets. */
     private final List<Throwable> failures = new ArrayList<>();
 
     private OffsetReader(ClusterClient cluster, List<ToLongFunction<TopicPartition>> timestamps) {

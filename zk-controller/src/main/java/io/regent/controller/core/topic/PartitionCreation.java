@@ -61,7 +61,7 @@ public record PartitionCreation(Term term) {
         }
         for (int number = 0; number < Math.max(1, topic.partitionCount()); number++) {
             if (!topic.hasPartition(number)) {
-                // Its znode would be written without what could not be read, and that would be lost.
+                // Adding partitions rewrites the topic's znode, which would erase the assignment that was unreadable.
                 return refuse(
                         ErrorCode.INVALID_PARTITIONS,
                         "Partition " + number + " of '" + topic.name() + "' is missing or unreadable.");

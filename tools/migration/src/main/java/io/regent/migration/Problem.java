@@ -1,8 +1,8 @@
 package io.regent.migration;
 
 import io.regent.admin.check.Findings;
-import io.regent.controller.election.fitness.Finding;
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import java.util.Collection;
 import java.util.Locale;
 

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.feed.TopicSettingsSnapshot;
 import io.regent.broker.cluster.insight.AdminEndpoint;
-import io.regent.controller.election.fitness.Finding;
+import io.regent.metadata.Finding;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
-import io.regent.controller.election.fitness.Finding;
+import io.regent.metadata.Finding;
 import io.regent.controller.loop.status.PastTerm;
 import io.regent.metadata.Incident.Stage;
 import io.regent.metadata.Incident.Step;

@@ -2,7 +2,7 @@ package io.regent.controller.election;
 
 import io.regent.controller.detect.verdict.Peers;
 import io.regent.controller.election.fitness.BrokerSurvey;
-import io.regent.controller.election.fitness.Finding;
+import io.regent.metadata.Finding;
 import io.regent.controller.election.fitness.Fitness;
 import io.regent.controller.loop.port.BrokerLink;
 import io.regent.controller.loop.state.Candidacy;

@@ -15,7 +15,7 @@ import io.regent.controller.election.BrokerReachability;
 import io.regent.controller.election.BrokerSurveys;
 import io.regent.controller.election.NodeFitness;
 import io.regent.controller.election.fitness.BrokerSurvey;
-import io.regent.controller.election.fitness.Finding;
+import io.regent.metadata.Finding;
 import io.regent.controller.election.fitness.GivenSurveys;
 import io.regent.controller.loop.port.PeerWatch;
 import io.regent.controller.loop.port.StoreEvent;

@@ -2,7 +2,7 @@ package io.regent.broker.cluster.controller;
 
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.controller.core.leadership.MinIsr;
-import io.regent.controller.election.fitness.Finding;
+import io.regent.metadata.Finding;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.status.NoticedDeath;
 import io.regent.controller.loop.status.PastTerm;

@@ -4,7 +4,7 @@ import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.feed.TopicSettingsSnapshot;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;
-import io.regent.controller.election.fitness.Finding;
+import io.regent.metadata.Finding;
 import io.regent.controller.loop.status.NoticedDeath;
 import io.regent.controller.loop.status.PastTerm;
 import io.regent.metadata.ForeignRate;

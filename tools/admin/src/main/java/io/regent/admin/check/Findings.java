@@ -2,8 +2,8 @@ package io.regent.admin.check;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.config.ListenerKey;
-import io.regent.controller.election.fitness.Finding;
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.regent.admin.check;
 
 import io.regent.broker.log.LogDirNames;
 import io.regent.broker.log.directory.DirectoryIdentity;
-import io.regent.controller.election.fitness.Finding;
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.regent.admin.check;
 
 import io.regent.broker.cluster.registration.BrokerIdentity;
-import io.regent.controller.election.fitness.Finding;
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.FinalizedFeatures;

@@ -1,7 +1,7 @@
 package io.regent.admin.check;
 
-import io.regent.controller.election.fitness.Finding;
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import io.regent.controller.election.fitness.Right;
 import io.regent.controller.link.transport.BrokerTransport;
 import io.regent.controller.link.transport.Connector;

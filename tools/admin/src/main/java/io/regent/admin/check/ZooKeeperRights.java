@@ -2,8 +2,8 @@ package io.regent.admin.check;
 
 import com.google.common.base.Throwables;
 import io.regent.broker.cluster.StartupCalls;
-import io.regent.controller.election.fitness.Finding;
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ConfigChangeZnode;

@@ -1,7 +1,7 @@
 package io.regent.admin.check;
 
-import io.regent.controller.election.fitness.Finding;
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -2,8 +2,8 @@ package io.regent.admin.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.election.fitness.Finding;
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

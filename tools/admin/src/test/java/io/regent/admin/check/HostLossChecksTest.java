@@ -3,7 +3,7 @@ package io.regent.admin.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.admin.check.HostLossChecks.Detection;
-import io.regent.controller.election.fitness.Finding;
+import io.regent.metadata.Finding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

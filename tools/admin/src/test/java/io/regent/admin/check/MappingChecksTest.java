@@ -2,7 +2,7 @@ package io.regent.admin.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding.Level;
 import org.junit.jupiter.api.Test;
 
 class MappingChecksTest {

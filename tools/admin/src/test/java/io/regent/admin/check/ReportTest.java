@@ -3,8 +3,8 @@ package io.regent.admin.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.controller.election.fitness.Finding;
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.testing.Tables;

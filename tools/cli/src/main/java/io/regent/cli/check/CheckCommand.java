@@ -4,7 +4,7 @@ import io.regent.admin.check.Check;
 import io.regent.admin.check.Report;
 import io.regent.cli.common.BrokerArguments;
 import io.regent.common.Printable;
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding.Level;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -19,7 +19,7 @@ import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
-import io.regent.controller.election.fitness.Finding;
+import io.regent.metadata.Finding;
 import io.regent.controller.loop.status.NoticedDeath;
 import io.regent.metadata.ForeignRate;
 import io.regent.metadata.IncidentLog;

@@ -8,7 +8,7 @@ import io.regent.controller.core.decision.Reason;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Handover;
-import io.regent.controller.election.fitness.Finding;
+import io.regent.metadata.Finding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.regent.controller.loop.status;
 
-import io.regent.controller.election.fitness.Finding;
+import io.regent.metadata.Finding;
 import io.regent.controller.loop.port.UnreliablePeers;
 import io.regent.metadata.ClusterImage;
 import java.util.List;

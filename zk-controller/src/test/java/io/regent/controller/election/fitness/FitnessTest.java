@@ -12,7 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.election.fitness.BrokerSurvey.Cause;
-import io.regent.controller.election.fitness.Finding.Level;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.List;

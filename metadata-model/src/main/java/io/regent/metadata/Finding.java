@@ -1,4 +1,4 @@
-package io.regent.controller.election.fitness;
+package io.regent.metadata;
 
 import java.util.List;
 import java.util.Optional;

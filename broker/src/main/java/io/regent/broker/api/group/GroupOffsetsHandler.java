@@ -84,20 +84,12 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
             OffsetCommitRequestData data, Access access, OffsetCommitResponse.Builder response) {
         Predicate<String> readable =
                 access.allowsEach(AclOperation.READ, ResourceType.TOPIC, data.topics(), OffsetCommitRequestTopic::name);
+        OffsetPartitionFilter filter = new OffsetPartitionFilter(metadata, readable, response::addPartition);
 
         List<OffsetCommitRequestTopic> known = new ArrayList<>();
         for (OffsetCommitRequestTopic topic : data.topics()) {
-            List<OffsetCommitRequestPartition> partitions = new ArrayList<>();
-            for (OffsetCommitRequestPartition partition : topic.partitions()) {
-                Errors error = readable.test(topic.name())
-                        ? metadata.coordinatorError(topic.name(), partition.partitionIndex())
-                        : Errors.TOPIC_AUTHORIZATION_FAILED;
-                if (error == Errors.NONE) {
-                    partitions.add(partition);
-                } else {
-                    response.addPartition(topic.name(), partition.partitionIndex(), error);
-                }
-            }
+            List<OffsetCommitRequestPartition> partitions =
+                    filter.accepted(topic.name(), topic.partitions(), OffsetCommitRequestPartition::partitionIndex);
             if (!partitions.isEmpty()) {
                 known.add(topic.duplicate().setPartitions(partitions));
             }
@@ -192,20 +184,12 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
             OffsetDeleteRequestData data, Access access, OffsetDeleteResponse.Builder response) {
         Predicate<String> readable =
                 access.allowsEach(AclOperation.READ, ResourceType.TOPIC, data.topics(), OffsetDeleteRequestTopic::name);
+        OffsetPartitionFilter filter = new OffsetPartitionFilter(metadata, readable, response::addPartition);
 
         OffsetDeleteRequestTopicCollection known = new OffsetDeleteRequestTopicCollection();
         for (OffsetDeleteRequestTopic topic : data.topics()) {
-            List<OffsetDeleteRequestPartition> partitions = new ArrayList<>();
-            for (OffsetDeleteRequestPartition partition : topic.partitions()) {
-                Errors error = readable.test(topic.name())
-                        ? metadata.coordinatorError(topic.name(), partition.partitionIndex())
-                        : Errors.TOPIC_AUTHORIZATION_FAILED;
-                if (error == Errors.NONE) {
-                    partitions.add(partition);
-                } else {
-                    response.addPartition(topic.name(), partition.partitionIndex(), error);
-                }
-            }
+            List<OffsetDeleteRequestPartition> partitions =
+                    filter.accepted(topic.name(), topic.partitions(), OffsetDeleteRequestPartition::partitionIndex);
             if (!partitions.isEmpty()) {
                 known.add(new OffsetDeleteRequestTopic().setName(topic.name()).setPartitions(partitions));
             }

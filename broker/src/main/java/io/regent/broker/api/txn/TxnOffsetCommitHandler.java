@@ -1,5 +1,6 @@
 package io.regent.broker.api.txn;
 
+import io.regent.broker.api.group.OffsetPartitionFilter;
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.coordination.TransactionVerifier;
@@ -68,20 +69,12 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
             TxnOffsetCommitRequestData data, Access access, TxnOffsetCommitResponse.Builder response) {
         Predicate<String> readable = access.allowsEach(
                 AclOperation.READ, ResourceType.TOPIC, data.topics(), TxnOffsetCommitRequestTopic::name);
+        OffsetPartitionFilter filter = new OffsetPartitionFilter(metadata, readable, response::addPartition);
 
         List<TxnOffsetCommitRequestTopic> known = new ArrayList<>();
         for (TxnOffsetCommitRequestTopic topic : data.topics()) {
-            List<TxnOffsetCommitRequestPartition> partitions = new ArrayList<>();
-            for (TxnOffsetCommitRequestPartition partition : topic.partitions()) {
-                Errors error = readable.test(topic.name())
-                        ? metadata.coordinatorError(topic.name(), partition.partitionIndex())
-                        : Errors.TOPIC_AUTHORIZATION_FAILED;
-                if (error == Errors.NONE) {
-                    partitions.add(partition);
-                } else {
-                    response.addPartition(topic.name(), partition.partitionIndex(), error);
-                }
-            }
+            List<TxnOffsetCommitRequestPartition> partitions =
+                    filter.accepted(topic.name(), topic.partitions(), TxnOffsetCommitRequestPartition::partitionIndex);
             if (!partitions.isEmpty()) {
                 known.add(topic.duplicate().setPartitions(partitions));
             }

@@ -866,7 +866,11 @@ public final class BrokerAssembly {
         parts.keep(
                         "disk watch",
                         new StallWatch(
-                                storage.logs().stalls(), timeoutMs, hangTimeoutMs, self.registrar()::replaceability, apply))
+                                storage.logs().stalls(),
+                                timeoutMs,
+                                hangTimeoutMs,
+                                self.registrar()::replaceability,
+                                apply))
                 .start();
     }
 

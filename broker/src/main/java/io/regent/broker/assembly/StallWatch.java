@@ -93,7 +93,8 @@ final class StallWatch implements AutoCloseable {
         boolean foundHanging = hangTimeoutMs > 0
                 && stalledMs > hangTimeoutMs + hangTimeoutMs / 4
                 && replaceability.controller() == Replaceability.ControllerKind.OTHER_REGENT_NODE;
-        return foundHanging || (replaceability.reported() && replaceability.controller() != Replaceability.ControllerKind.KAFKA);
+        return foundHanging
+                || (replaceability.reported() && replaceability.controller() != Replaceability.ControllerKind.KAFKA);
     }
 
     private void log(Availability next, Set<String> dirs) {

@@ -26,6 +26,7 @@ class StallWatchTest {
             boolean replaced) {
         Replaceability replaceability = new Replaceability(reported, controller, Set.of(2, 3));
 
-        assertThat(StallWatch.isReplaced(replaceability, stalledMs, hangTimeoutMs)).isEqualTo(replaced);
+        assertThat(StallWatch.isReplaced(replaceability, stalledMs, hangTimeoutMs))
+                .isEqualTo(replaced);
     }
 }

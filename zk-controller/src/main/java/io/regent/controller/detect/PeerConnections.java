@@ -127,7 +127,8 @@ final class PeerConnections {
         this.listener = listener;
         this.evidence = SocketEvidence.none(SocketPeerWatch.nowMs(loop));
         this.heartbeat = connector.canSendRequests(endpoint)
-                ? Optional.of(new PeerHeartbeat(loop, peer.id(), endpoint, timeouts, connector, new HeartbeatListener()))
+                ? Optional.of(
+                        new PeerHeartbeat(loop, peer.id(), endpoint, timeouts, connector, new HeartbeatListener()))
                 : Optional.empty();
     }
 

@@ -10,9 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class RecentDisconnects {
 
     /**
-     * How long a disconnect counts as recent. By then a dead node has been replaced even in a large or slow cluster, or the
-     * failover takes a whole session timeout, which is too long to wait. With a shorter time, a broker would end the
-     * wait of its clients early, and send them to the dead node.
+     * How long a disconnect counts as recent. By then a dead node has been replaced even in a large or slow cluster, or
+     * the failover takes a whole session timeout, which is too long to wait. With a shorter time, a broker would end
+     * the wait of its clients early, and send them to the dead node.
      */
     static final long FRESH_MS = 2_000;
 

@@ -7,8 +7,8 @@ package io.regent.controller.detect;
  * <p>When a process dies, its kernel closes all its connections at once and refuses new ones. So a peer is dead if all
  * open connections closed at once and then two attempts in a row were refused. Connections that close one after the
  * other were closed by a healthy broker for being idle; a refusal then comes from something in between, such as a
- * firewall. A peer that was never reached, or does not respond at all, is not reported here: {@link PeerHeartbeat} or its
- * ZooKeeper session decides.
+ * firewall. A peer that was never reached, or does not respond at all, is not reported here: {@link PeerHeartbeat} or
+ * its ZooKeeper session decides.
  *
  * @param open how many connections are open
  * @param closedMs when a connection last closed

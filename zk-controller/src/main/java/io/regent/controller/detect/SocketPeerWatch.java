@@ -153,8 +153,8 @@ public final class SocketPeerWatch implements PeerWatch {
         for (PeerConnections peer : connections.values()) {
             int id = peer.peer().id();
             boolean allowsSlowStart = !distant.isEmpty() && !startedLongBeforeThisNode(peer.peer());
-            peer.tick(
-                    new PeerHeartbeat.Tick(nowMs, distant.roundOf(id), isOverload, allowsSlowStart, distant.contains(id)));
+            peer.tick(new PeerHeartbeat.Tick(
+                    nowMs, distant.roundOf(id), isOverload, allowsSlowStart, distant.contains(id)));
             noteMissing(peer, nowMs);
             contacts.put(id, peer.state(nowMs));
             areSettled &= peer.isSettled();

@@ -2,7 +2,6 @@ package io.regent.controller.election;
 
 import io.regent.controller.detect.verdict.Peers;
 import io.regent.controller.election.fitness.BrokerSurvey;
-import io.regent.metadata.Finding;
 import io.regent.controller.election.fitness.Fitness;
 import io.regent.controller.loop.port.BrokerLink;
 import io.regent.controller.loop.state.Candidacy;
@@ -11,6 +10,7 @@ import io.regent.controller.loop.state.NodeSettings;
 import io.regent.controller.loop.state.Resignation;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.Finding;
 import io.regent.metadata.ProtocolLevel;
 import java.util.List;
 import java.util.Optional;

@@ -11,9 +11,9 @@ import io.regent.controller.detect.verdict.FlappingNodes;
 import io.regent.controller.detect.verdict.ObservedVerdicts;
 import io.regent.controller.detect.verdict.PartialCuts;
 import io.regent.controller.detect.verdict.Peers;
+import io.regent.controller.detect.verdict.ReplaceabilityReporter;
 import io.regent.controller.detect.verdict.RollCalls;
 import io.regent.controller.detect.verdict.SilentNodes;
-import io.regent.controller.detect.verdict.ReplaceabilityReporter;
 import io.regent.controller.election.BrokerReachability;
 import io.regent.controller.election.BrokerSurveys;
 import io.regent.controller.election.Candidate;
@@ -234,8 +234,8 @@ public final class ControllerLoop {
     }
 
     /**
-     * Sets the listener that gets each change of this node's {@link Replaceability}. It runs on the loop's thread and must not block.
-     * Called before {@link #start}.
+     * Sets the listener that gets each change of this node's {@link Replaceability}. It runs on the loop's thread and
+     * must not block. Called before {@link #start}.
      */
     public void onReplaceabilityChanged(Consumer<Replaceability> listener) {
         replaceability.setListener(listener);

@@ -19,7 +19,8 @@ class RecentDisconnectsTest {
     void aDisconnectIsRecentForAMoment() {
         disconnects.add(2, 1_000);
 
-        assertThat(disconnects.contains(2, 1_000 + RecentDisconnects.FRESH_MS - 1)).isTrue();
+        assertThat(disconnects.contains(2, 1_000 + RecentDisconnects.FRESH_MS - 1))
+                .isTrue();
         assertThat(disconnects.contains(2, 1_000 + RecentDisconnects.FRESH_MS)).isFalse();
         assertThat(disconnects.contains(3, 1_000)).isFalse();
     }
@@ -30,7 +31,8 @@ class RecentDisconnectsTest {
         disconnects.add(2, 1_000);
         disconnects.add(3, 1_200);
 
-        assertThat(disconnects.containsAny(1_200 + RecentDisconnects.FRESH_MS - 1)).isTrue();
+        assertThat(disconnects.containsAny(1_200 + RecentDisconnects.FRESH_MS - 1))
+                .isTrue();
         assertThat(disconnects.containsAny(1_200 + RecentDisconnects.FRESH_MS)).isFalse();
     }
 

@@ -8,7 +8,8 @@ import java.util.function.ToIntFunction;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Selects the partitions for which one request may commit or delete offsets: those that exist, in topics that the sender may read.
+ * Selects the partitions for which one request may commit or delete offsets: those that exist, in topics that the
+ * sender may read.
  *
  * @param readable whether the sender may read a topic
  */
@@ -22,7 +23,8 @@ public record OffsetPartitionFilter(MetadataCache metadata, Predicate<String> re
         List<P> accepted = new ArrayList<>();
         for (P partition : partitions) {
             int index = indexOf.applyAsInt(partition);
-            Errors error = readable.test(topic) ? metadata.coordinatorError(topic, index) : Errors.TOPIC_AUTHORIZATION_FAILED;
+            Errors error =
+                    readable.test(topic) ? metadata.coordinatorError(topic, index) : Errors.TOPIC_AUTHORIZATION_FAILED;
             if (error == Errors.NONE) {
                 accepted.add(partition);
             } else {

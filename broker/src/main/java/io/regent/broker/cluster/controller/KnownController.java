@@ -2,12 +2,12 @@ package io.regent.broker.cluster.controller;
 
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.controller.core.leadership.MinIsr;
-import io.regent.metadata.Finding;
 import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.status.NoticedDeath;
 import io.regent.controller.loop.status.PastTerm;
 import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.controller.zk.shared.StoredIncidents;
+import io.regent.metadata.Finding;
 import io.regent.metadata.IncidentLog;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.List;

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * elsewhere, so that no replicas are assigned to it. A preferred controller has another registration that marks it as
  * such.
  *
- * <p>{@link #epoch}, {@link #replaceabilityChanged} and {@link #allowsWrites} are thread-safe; the thread that starts the
- * node registers it once.
+ * <p>{@link #epoch}, {@link #replaceabilityChanged} and {@link #allowsWrites} are thread-safe; the thread that starts
+ * the node registers it once.
  */
 public final class NodeRegistration implements AutoCloseable {
     /** How long to wait for ZooKeeper to remove the registration. Otherwise it is removed when the session ends. */

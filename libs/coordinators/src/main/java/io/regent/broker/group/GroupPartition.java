@@ -427,7 +427,8 @@ final class GroupPartition {
             if (unsure.isEmpty()) {
                 return CompletableFuture.completedFuture(withoutHidden(request, found));
             }
-            return deletedTopicOffsets.checkBeforeFetch(request.groupId(), unsure)
+            return deletedTopicOffsets
+                    .checkBeforeFetch(request.groupId(), unsure)
                     .map(lookup -> limited(lookup).thenCompose(done -> offsets(request, requireStable)))
                     .orElseGet(() ->
                             CompletableFuture.completedFuture(withoutHidden(request, fetch(request, requireStable))));

@@ -32,7 +32,8 @@ public final class ReleaseLosses {
                 try {
                     TopicMetadata topic = metadata.topic(release.topic())
                             .orElseThrow(() -> new CommandFailure("the brokers do not show the topic to this user"));
-                    TopicDefaults defaults = TopicDefaults.read(brokers, topic, HoldOverrides.keysMissingIn(release.result()));
+                    TopicDefaults defaults =
+                            TopicDefaults.read(brokers, topic, HoldOverrides.keysMissingIn(release.result()));
                     defaults.failure().ifPresent(reason -> counter.addUnknown(topic.name(), reason));
                     counter.add(topic, configs.apply(topic.name()), release.result(), defaults);
                 } catch (CommandFailure e) {

@@ -9,8 +9,8 @@
  *       is therefore current.
  *   <li>{@link RestorePlan} decides the topics, and {@link RestoredZnodes} their znodes. {@code /cluster/id} is written
  *       last, so no node sees a part of them.
- *   <li>A backup cannot show that a retention was raised later, so all topics start under a hold ({@link HoldOverrides}), until the
- *       operator asks for the {@link Release}.
+ *   <li>A backup cannot show that a retention was raised later, so all topics start under a hold
+ *       ({@link HoldOverrides}), until the operator asks for the {@link Release}.
  * </ol>
  */
 package io.regent.admin.backup;

@@ -1,9 +1,9 @@
 package io.regent.admin.check;
 
 import io.regent.controller.core.decision.WriteLimits;
+import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
-import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Throttle;
 import io.regent.metadata.TopicImage;

@@ -1,11 +1,11 @@
 package io.regent.admin.check;
 
 import io.regent.broker.cluster.registration.BrokerIdentity;
-import io.regent.metadata.Finding;
-import io.regent.metadata.Finding.Level;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.FinalizedFeatures;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import io.regent.metadata.TopicImage;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.regent.admin.check;
 
-import io.regent.metadata.Finding;
-import io.regent.metadata.Finding.Level;
 import io.regent.controller.election.fitness.Right;
 import io.regent.controller.link.transport.BrokerTransport;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.RightsProbe;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import io.regent.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.EnumMap;

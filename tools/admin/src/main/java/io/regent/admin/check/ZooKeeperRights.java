@@ -2,9 +2,9 @@ package io.regent.admin.check;
 
 import com.google.common.base.Throwables;
 import io.regent.broker.cluster.StartupCalls;
+import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
-import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;

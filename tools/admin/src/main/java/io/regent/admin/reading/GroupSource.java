@@ -114,7 +114,8 @@ final class GroupSource implements Reading.Source<Groups> {
     }
 
     private Table<String, Integer, Long> ends(
-            MetadataSnapshot now, Collection<CoordinatorGroups> answers, Set<String> problems) throws InterruptedException {
+            MetadataSnapshot now, Collection<CoordinatorGroups> answers, Set<String> problems)
+            throws InterruptedException {
         Table<String, Integer, TopicPartition> partitions = HashBasedTable.create();
         answers.stream()
                 .flatMap(answer -> answer.groups().stream())
@@ -139,8 +140,8 @@ final class GroupSource implements Reading.Source<Groups> {
 
     /** It leaves out deleted partitions, whose offsets a coordinator may still have. */
     private static Group.Details details(MetadataSnapshot now, GroupOffsets state, Table<String, Integer, Long> ends) {
-        List<Group.Position> positions =
-                state.positions(state.partitions().filter(now::contains), partition -> OptionalLongs.of(ends, partition));
+        List<Group.Position> positions = state.positions(
+                state.partitions().filter(now::contains), partition -> OptionalLongs.of(ends, partition));
         long committed =
                 state.committed().keySet().stream().filter(now::contains).count();
         return new Group.Details(

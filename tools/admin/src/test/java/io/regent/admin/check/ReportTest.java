@@ -3,10 +3,10 @@ package io.regent.admin.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.metadata.Finding;
-import io.regent.metadata.Finding.Level;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import io.regent.testing.Tables;
 import java.io.IOException;
 import java.nio.file.Files;

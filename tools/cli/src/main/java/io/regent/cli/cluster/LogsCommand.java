@@ -83,7 +83,10 @@ final class LogsCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Makes a log line safe for a terminal. This is also done when the output is a pipe, since a pipe usually ends on a terminal. Tabs are kept, because they indent stack traces. */
+    /**
+     * Makes a log line safe for a terminal. This is also done when the output is a pipe, since a pipe usually ends on a
+     * terminal. Tabs are kept, because they indent stack traces.
+     */
     private static String printable(String line) {
         return Splitter.on('\t').splitToStream(line).map(Printable::of).collect(Collectors.joining("\t"));
     }

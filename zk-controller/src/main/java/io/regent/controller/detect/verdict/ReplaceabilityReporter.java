@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Derives this node's {@link Replaceability} from what the loop has read, and passes each change to a listener. Used by the
- * loop only.
+ * Derives this node's {@link Replaceability} from what the loop has read, and passes each change to a listener. Used by
+ * the loop only.
  */
 public final class ReplaceabilityReporter {
 
@@ -39,7 +39,8 @@ public final class ReplaceabilityReporter {
 
     /** Called after the registrations or the witnesses' reports have changed. */
     public void update() {
-        Replaceability now = new Replaceability(silentNodes.isThisNodeSuspected(), controllerKind(), otherLiveBrokers());
+        Replaceability now =
+                new Replaceability(silentNodes.isThisNodeSuspected(), controllerKind(), otherLiveBrokers());
         if (!now.equals(last)) {
             last = now;
             listener.accept(now);

@@ -2,9 +2,9 @@ package io.regent.controller.election.fitness;
 
 import io.regent.controller.election.fitness.BrokerSurvey.Cause;
 import io.regent.controller.election.fitness.BrokerSurvey.Permission;
+import io.regent.metadata.Endpoint;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
-import io.regent.metadata.Endpoint;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.regent.controller.loop.status;
 
-import io.regent.metadata.Finding;
 import io.regent.controller.loop.port.UnreliablePeers;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.Finding;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;

@@ -12,10 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.election.fitness.BrokerSurvey.Cause;
-import io.regent.metadata.Finding;
-import io.regent.metadata.Finding.Level;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

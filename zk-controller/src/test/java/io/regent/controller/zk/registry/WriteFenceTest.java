@@ -277,11 +277,15 @@ class WriteFenceTest {
             ZkSession own = real.session("broker");
             WriteFence guarded = new WriteFence(own, 1, () -> Map.of(PARTITION, 0, denied, 0));
 
-            own.thread().execute(() -> guarded.replaceabilityChanged(new Replaceability(true, OTHER_REGENT_NODE, Set.of())));
+            own.thread()
+                    .execute(
+                            () -> guarded.replaceabilityChanged(new Replaceability(true, OTHER_REGENT_NODE, Set.of())));
             await().until(() ->
                     !guarded.allowsWrites(denied, 0, Set.of(1, 2)) && guarded.allowsWrites(PARTITION, 0, Set.of(1, 2)));
 
-            own.thread().execute(() -> guarded.replaceabilityChanged(new Replaceability(false, OTHER_REGENT_NODE, Set.of())));
+            own.thread()
+                    .execute(() ->
+                            guarded.replaceabilityChanged(new Replaceability(false, OTHER_REGENT_NODE, Set.of())));
             await().until(() -> guarded.allowsWrites(denied, 0, Set.of(1, 2)));
         }
     }

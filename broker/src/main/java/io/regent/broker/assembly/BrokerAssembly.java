@@ -467,7 +467,7 @@ public final class BrokerAssembly {
         PeerClocks peers = new PeerClocks(
                 self.registration(),
                 security,
-                () -> config.hasBrokerRole() && metadata.mayHaveBrokersBeside(self.id()));
+                () -> config.hasBrokerRole() && metadata.mayHaveReplicasBeside(self.id()));
         timeOfDay.compareWithPeers(peers, metadata, startExecutor("peer-clocks"));
     }
 

@@ -47,6 +47,7 @@ final class ComparedClock implements ExpiryClock {
     private long expectedSinceTick;
     private int ticksSinceSample;
     private boolean isSampling;
+    private boolean isSampleOutdated;
     private boolean hasFailed;
     private boolean hasWarned;
 
@@ -92,6 +93,9 @@ final class ComparedClock implements ExpiryClock {
 
     /** Stops trusting the node's own clock alone, until the next sample. Only the session's thread may call it. */
     void expectOtherClock() {
+        // A sample that is under way may have found no other clock.
+        isSampleOutdated = isSampling;
+        sampleSoon();
         if (hasNoOtherClock) {
             expectedSinceTick = ticks;
             isOverdue = quietTicks == 0;
@@ -175,6 +179,7 @@ final class ComparedClock implements ExpiryClock {
 
     private void sample(Runnable then) {
         isSampling = true;
+        isSampleOutdated = false;
         ticksSinceSample = 0;
         long sentMs = thread.nowMs();
         var unused = samples.get()
@@ -196,7 +201,7 @@ final class ComparedClock implements ExpiryClock {
     private void adopt(Optional<Sample> sample, long sentMs) {
         sample.ifPresent(taken -> owner = taken.owner());
         known = sample.map(taken -> RemoteTime.sampled(taken.timeMs(), sentMs, thread.nowMs()));
-        hasNoOtherClock = sample.isEmpty();
+        hasNoOtherClock = sample.isEmpty() && !isSampleOutdated;
     }
 
     /** Only a new sample tells a wrong clock from a machine that was suspended, so the log waits for the attempt. */

@@ -94,13 +94,12 @@ public final class NodeClock implements ExpiryClock {
         AtomicReference<Set<BrokerMetadata>> alive = new AtomicReference<>(Set.of());
         metadata.addListener((now, deleted) -> {
             Set<BrokerMetadata> brokers = Set.copyOf(now.aliveBrokers());
-            if (!alive.getAndSet(brokers).containsAll(brokers)) {
-                cluster.session().thread().execute(() -> {
-                    if (brokers.size() > 1 && awaitsPeer()) {
-                        byPeer.expectOtherClock();
-                    }
-                    byPeer.sampleUnlessConfirmed();
-                });
+            boolean hasJoined = !alive.getAndSet(brokers).containsAll(brokers);
+            if (brokers.size() > 1 && awaitsPeer() && peers.areExpected()) {
+                cluster.session().thread().execute(byPeer::expectOtherClock);
+            }
+            if (hasJoined) {
+                cluster.session().thread().execute(byPeer::sampleUnlessConfirmed);
             }
         });
     }

@@ -30,14 +30,18 @@ public final class PeerClocks {
 
     private final BrokerRegistration self;
     private final OutgoingSecurity security;
-    private final BooleanSupplier mayExist;
+    private final BooleanSupplier areExpected;
     private volatile boolean tellNoTime;
 
-    /** @param mayExist whether the cluster may have other brokers, which are worth waiting for if none is registered */
-    public PeerClocks(BrokerRegistration self, OutgoingSecurity security, BooleanSupplier mayExist) {
+    /** @param areExpected whether other brokers may have replicas, and so are worth waiting for if none is registered */
+    public PeerClocks(BrokerRegistration self, OutgoingSecurity security, BooleanSupplier areExpected) {
         this.self = self;
         this.security = security;
-        this.mayExist = mayExist;
+        this.areExpected = areExpected;
+    }
+
+    boolean areExpected() {
+        return areExpected.getAsBoolean();
     }
 
     /** Whether the last responses came only from brokers that never tell their time, such as Kafka's. */
@@ -60,7 +64,7 @@ public final class PeerClocks {
                 .flatMap(broker -> address(broker).stream())
                 .toList();
         String ownHost = address(self).map(Node::host).orElse("");
-        if (others.isEmpty() && mayExist.getAsBoolean()) {
+        if (others.isEmpty() && areExpected()) {
             // When the others return, they adopt whatever this broker has deleted by its own clock.
             throw new UncheckedIOException(new IOException("no other broker is registered"));
         }

@@ -97,10 +97,9 @@ public final class MetadataCache {
         }
     }
 
-    /** Whether another broker is alive or has a replica, or may have one of a topic that is not announced yet. */
-    public boolean mayHaveBrokersBeside(int brokerId) {
+    /** Whether another broker has a replica, or may have one of a topic that is not announced yet. */
+    public boolean mayHaveReplicasBeside(int brokerId) {
         return unannounced.filter(UnannouncedTopics::isEmpty).isEmpty()
-                || current.aliveBrokers().stream().anyMatch(broker -> broker.id() != brokerId)
                 || current.topics().stream()
                         .flatMap(TopicMetadata::partitions)
                         .flatMap(partition -> partition.replicas().stream())

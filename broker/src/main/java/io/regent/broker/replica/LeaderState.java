@@ -263,7 +263,7 @@ public final class LeaderState {
                         || context.shortBrokers().get().stopProducers(context.brokerId(), inSync, minIsr()))) {
             throw lackOfSpace();
         }
-        if (origin == AppendOrigin.CLIENT && requiredAcks == -1 && minIsr() > 1 && log.needsPeerTime(records)) {
+        if (origin == AppendOrigin.CLIENT && requiredAcks == -1 && minIsr() > 1 && log.needsPeerTime()) {
             // If this machine's clock were far behind, the followers would delete the records at once.
             throw new NotEnoughReplicasException("The records for " + log.topicPartition()
                     + " get the broker's time. Writes begin when it has read another broker's clock");

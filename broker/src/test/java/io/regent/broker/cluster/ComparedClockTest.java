@@ -178,6 +178,18 @@ class ComparedClockTest {
     }
 
     @Test
+    void aSampleFromBeforeAnotherBrokersArrivalDoesNotRestoreTheTrustInTheOwnClock() {
+        CompletableFuture<Long> late = new CompletableFuture<>();
+        response = () -> late;
+        assertThat(clock.start(this::sample)).isNotDone();
+
+        clock.expectOtherClock();
+        late.complete(null);
+
+        assertThat(clock.isCompared()).isFalse();
+    }
+
+    @Test
     void brokersThatAreStillStartingCauseNoWarning() {
         ComparedClock patient = new ComparedClock(new SteppedThread(), "another broker", 60);
         response = ComparedClockTest::failure;

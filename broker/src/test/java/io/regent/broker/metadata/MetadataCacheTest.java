@@ -228,4 +228,17 @@ class MetadataCacheTest {
         return new UpdateMetadataRequest.Builder((short) 8, 7, controllerEpoch, -1, List.of(state), twoBrokers(), ids)
                 .build();
     }
+
+    @Test
+    void otherNodesCountByTheirReplicasOnceAllTopicsAreAnnounced() {
+        assertThat(new UnannouncedTopics(cache, List.of("orders")).isEmpty()).isFalse();
+        assertThat(cache.mayHaveReplicasBeside(1)).isTrue();
+
+        // A controller-only node lists itself among the live brokers.
+        update(List.of(broker(1, CLIENTS), broker(7, CLIENTS)), state("orders", 0, 1, 1));
+        assertThat(cache.mayHaveReplicasBeside(1)).isFalse();
+
+        update(List.of(broker(1, CLIENTS)), state("bills", 0, 1, 1, 2));
+        assertThat(cache.mayHaveReplicasBeside(1)).isTrue();
+    }
 }

@@ -13,8 +13,12 @@ import org.apache.kafka.common.utils.Time;
  * <p>Any thread may call it, and no call waits for ZooKeeper.
  */
 public interface ExpiryClock {
-    /** Returns the time by which to decide whether something has expired. */
+    /** Returns the time by which to decide whether something has expired, or 0 until the clocks have been compared. */
     long earlierMs();
+
+    default boolean isCompared() {
+        return earlierMs() > 0;
+    }
 
     /** Returns the time to store with something that this or another node will let expire. */
     long laterMs();

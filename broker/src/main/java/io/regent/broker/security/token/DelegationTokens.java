@@ -113,8 +113,9 @@ public final class DelegationTokens implements AutoCloseable {
      * @param periodMs the remaining lifetime; if negative, the configured period
      */
     public CompletableFuture<Long> renew(KafkaPrincipal principal, byte[] hmac, long periodMs) {
-        long earlierMs = clock.earlierMs();
         long laterMs = clock.laterMs();
+        // A refusal deletes nothing, so it need not wait for the other clocks.
+        long earlierMs = clock.isCompared() ? clock.earlierMs() : laterMs;
         return change(() -> credentials.idOf(hmac), stored -> {
                     Token token = stored.orElseThrow(Errors.DELEGATION_TOKEN_NOT_FOUND::exception);
                     token.checkManagedBy(principal);

@@ -270,22 +270,9 @@ final class LogAppender {
         store.appended(info.lastOffset(), records);
         snapshots.appended(records.sizeInBytes());
         if (info.maxTimestamp() < 0 || checked.first().magic() < RecordBatch.MAGIC_VALUE_V2) {
-            advanceFileTime(segment);
+            FileTimes.correct(segment, store.environment());
         }
         return info;
-    }
-
-    /**
-     * Records without timestamps, and tombstones of formats before v2, expire by the time of their file. The kernel
-     * takes that time from this machine's clock, so they would expire early once a clock that is behind has been
-     * corrected.
-     */
-    private void advanceFileTime(LogSegment segment) {
-        long laterMs = store.environment().clock().laterMs();
-        if (laterMs > store.environment().time().milliseconds()) {
-            // Only a file's owner may set its time. A refusal is no reason to take the disk offline.
-            boolean unused = segment.log().file().setLastModified(laterMs);
-        }
     }
 
     /**
@@ -325,6 +312,7 @@ final class LogAppender {
                 throw e;
             }
             segment.log().channel().truncate(sizeBefore);
+            FileTimes.afterTruncation(segment, store.environment());
             throw store.space().full();
         }
     }

@@ -432,6 +432,10 @@ public final class LogLoader {
             discardAfter(segment);
             segment.log().truncateTo(segment.size() - result.truncatedBytes());
         }
+        boolean mayHaveChanged = result.truncatedBytes() > 0 || (!stored.clean() && (isActive || result.nextOffset() >= flushedTo));
+        if (mayHaveChanged && segment.size() > 0 && !recovery.foundTimestamps()) {
+            FileTimes.afterRecovery(segment, environment.clock());
+        }
         if (!isActive) {
             // The process may have been killed before it flushed this rolled segment.
             segment.log().flush();

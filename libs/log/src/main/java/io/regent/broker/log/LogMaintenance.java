@@ -378,7 +378,7 @@ public final class LogMaintenance {
             store.requireOpen();
             epochs.abandon();
             // A stray log is never closed cleanly, and a preallocated file would keep its zeros.
-            store.active().log().trim();
+            FileTimes.trim(store.active(), store.environment());
             store.renameDir(name);
             producers.updateParentDir(store.dir());
         }

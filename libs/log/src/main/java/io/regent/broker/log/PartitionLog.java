@@ -209,14 +209,9 @@ public final class PartitionLog {
         return append(() -> appender.asLeader(checked, usual, leaderEpoch, origin, guard, nowMs));
     }
 
-    /** Whether these records would expire by this broker's time of day, which no other broker has confirmed yet. */
-    public boolean needsPeerTime(MemoryRecords records) {
-        if (!store.environment().clock().awaitsPeer()) {
-            return false;
-        }
-        RecordBatch first = records.firstBatch();
-        return config().messageTimestampType == TimestampType.LOG_APPEND_TIME
-                || (first != null && first.maxTimestamp() < 0);
+    /** Whether records would get this broker's time of day, which no other broker has confirmed yet. */
+    public boolean needsPeerTime() {
+        return config().messageTimestampType == TimestampType.LOG_APPEND_TIME && store.environment().clock().awaitsPeer();
     }
 
     /**
@@ -425,6 +420,7 @@ public final class PartitionLog {
      */
     public int deleteOldSegments() {
         return store.onDisk("applying retention", () -> {
+            FileTimes.replaceUnknown(store.segments().values(), store.environment().clock());
             int removed = 0;
             for (LogRetention rule : LogRetention.rulesOf(config())) {
                 removed += maintenance.retire(rule, timeIndexes);

@@ -125,6 +125,11 @@ final class SegmentRecovery {
         }
     }
 
+    /** Whether any of the recovered batches has a timestamp. */
+    boolean foundTimestamps() {
+        return maxTimestamp >= 0;
+    }
+
     private Result writeIndexes(File offsetIndex) throws IOException {
         if (position == 0) {
             segment.txnIndex().reset();

@@ -368,6 +368,7 @@ public final class SegmentStore {
         if (active.size() > end.relativePositionInSegment) {
             active.log().truncateTo(end.relativePositionInSegment);
         }
+        FileTimes.afterTruncation(active, environment);
     }
 
     /** Resets the log end and the cached tail after a roll or a truncation. */
@@ -406,6 +407,7 @@ public final class SegmentStore {
         removeLeftovers(newOffset);
         // If the roll fails, this segment stays active with trimmed indexes.
         indexesHaveRoom = false;
+        FileTimes.trim(active, environment);
         active.onBecomeInactiveSegment();
         RollNote note = new RollNote(active.baseOffset(), active.size());
         note.createIn(dir);
@@ -477,6 +479,7 @@ public final class SegmentStore {
             flushDirectory();
         }
         activeForAppend().truncateTo(targetOffset);
+        FileTimes.afterTruncation(active(), environment);
         recordTruncation(targetOffset);
         return gone;
     }
@@ -635,7 +638,7 @@ public final class SegmentStore {
                 SegmentFiles.truncate(index.file(), index.sizeInBytes());
             }
         }
-        active.log().trim();
+        FileTimes.trim(active, environment);
         form = Form.TRIMMED;
     }
 

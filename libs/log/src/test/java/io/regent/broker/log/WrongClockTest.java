@@ -35,11 +35,13 @@ class WrongClockTest {
     Path dir;
 
     private PartitionLog log;
+    private boolean isCompared = true;
+    private LogLoader.Checkpoints checkpoints = LogLoader.Checkpoints .NEW_LOG;
 
     private void open(String... config) throws IOException {
         LogEnvironment environment = new LogEnvironment(
                 own,
-                ExpiryClock.of(own::milliseconds, () -> rightMs, () -> true),
+                ExpiryClock.of(() -> isCompared ? own.milliseconds() : 0, () -> isCompared ? rightMs : own.milliseconds()),
                 new FakeScheduler(own),
                 new LogDirFailureChannel(1),
                 900_000,
@@ -48,7 +50,7 @@ class WrongClockTest {
         log = LogLoader.open(
                 dir.resolve("orders-0").toFile(),
                 LogFixture.config(config),
-                LogLoader.Checkpoints.NEW_LOG,
+                checkpoints,
                 environment,
                 Optional.empty());
     }
@@ -68,25 +70,64 @@ class WrongClockTest {
         assertThat(appended.logAppendTime()).isEqualTo(rightMs);
     }
 
-    @Test
-    void onlyRecordsWithoutTheirOwnTimestampNeedAPeersTime() throws IOException {
-        open();
+    @ParameterizedTest
+    @ValueSource(strings = {"false", "true"})
+    void recordsWithoutTimestampsOutlastTheCorrectionOfTheClock(String preallocate) throws IOException {
+        open("preallocate", preallocate);
+        appendWithoutTimestamp();
+        LogFixture.roll(log);
 
-        assertThat(log.needsPeerTime(batch(record(RecordBatch.NO_TIMESTAMP, "a", "1"))))
-                .isTrue();
-        assertThat(log.needsPeerTime(batch(record(rightMs, "a", "1")))).isFalse();
+        assertKeptForTheRetention();
     }
 
     @Test
-    void recordsWithoutTimestampsOutlastTheCorrectionOfTheClock() throws IOException {
+    void aTruncationDoesNotAgeRecordsWithoutTimestamps() throws IOException {
         open();
+        appendWithoutTimestamp();
+        appendWithoutTimestamp();
+
+        log.truncateTo(1);
+
+        assertKeptForTheRetention();
+    }
+
+    @Test
+    void aCrashRightAfterAWriteDoesNotAgeRecordsWithoutTimestamps() throws IOException {
+        open();
+        appendWithoutTimestamp();
+        log.store().active().setLastModified(own.milliseconds());
+        log.closeHandlers();
+
+        checkpoints = new LogLoader.Checkpoints(false, 0, 0);
+        open();
+
+        assertKeptForTheRetention();
+    }
+
+    @Test
+    void aWriteBeforeTheClocksWereComparedIsDatedAfterARestart() throws IOException {
+        isCompared = false;
+        open();
+        appendWithoutTimestamp();
+        log.close();
+
+        isCompared = true;
+        open();
+
+        assertKeptForTheRetention();
+    }
+
+    private void appendWithoutTimestamp() {
         append(log, batch(record(RecordBatch.NO_TIMESTAMP, "a", "1")));
-        LogFixture.roll(log);
+    }
+
+    /** Corrects the clock, and then lets more than the default retention pass. */
+    private void assertKeptForTheRetention() {
         log.updateHighWatermark(1);
-
         own.setWallClockBy(ERROR_MS);
-
         assertThat(log.deleteOldSegments()).isZero();
+        own.setWallClockBy(ERROR_MS);
+        assertThat(log.deleteOldSegments()).isOne();
     }
 
     @Test

@@ -1,0 +1,66 @@
+package io.regent.broker.log;
+
+import io.regent.common.ExpiryClock;
+import java.io.IOException;
+import org.apache.kafka.storage.internals.log.LogSegment;
+
+/**
+ * Keeps the time of a segment's file from being too old. Records without timestamps, and tombstones of formats before
+ * v2, expire by that time. The kernel takes it from this machine's clock at each write or truncation, so they would
+ * expire early once a clock that is behind has been corrected. Any thread may call it.
+ */
+final class FileTimes {
+    /**
+     * A file has this time if it changed before the clocks were compared. It lies in 2038, and is the latest that all
+     * file systems store. Unlike a flag in memory, it outlasts the restart with which an operator corrects a clock.
+     */
+    private static final long UNKNOWN_MS = Integer.MAX_VALUE * 1_000L;
+
+    private FileTimes() {}
+
+    /** Corrects the time that the kernel has just given to the file. */
+    static void correct(LogSegment segment, LogEnvironment environment) {
+        long safeMs = safeMs(environment.clock());
+        if (safeMs > environment.time().milliseconds()) {
+            set(segment, safeMs);
+        }
+    }
+
+    /** As {@link #correct}, but only for a segment that expires by its file. */
+    static void afterTruncation(LogSegment segment, LogEnvironment environment) throws IOException {
+        if (segment.size() > 0 && segment.maxTimestampSoFar() < 0) {
+            correct(segment, environment);
+        }
+    }
+
+    /** Removes the unused end of a preallocated file. */
+    static void trim(LogSegment segment, LogEnvironment environment) throws IOException {
+        if (segment.log().channel().size() > segment.size()) {
+            segment.log().trim();
+            afterTruncation(segment, environment);
+        }
+    }
+
+    /** Lets the file's age start anew, since a crash may have come between a write and its correction. */
+    static void afterRecovery(LogSegment segment, ExpiryClock clock) {
+        set(segment, Math.max(segment.lastModified(), safeMs(clock)));
+    }
+
+    /** Replaces unknown times by the present, once the clocks have been compared. */
+    static void replaceUnknown(Iterable<LogSegment> segments, ExpiryClock clock) {
+        for (LogSegment segment : segments) {
+            if (segment.lastModified() == UNKNOWN_MS) {
+                set(segment, safeMs(clock));
+            }
+        }
+    }
+
+    private static long safeMs(ExpiryClock clock) {
+        return clock.isCompared() ? clock.laterMs() : UNKNOWN_MS;
+    }
+
+    private static void set(LogSegment segment, long timeMs) {
+        // Only a file's owner may set its time. A refusal is no reason to take the disk offline.
+        boolean unused = segment.log().file().setLastModified(timeMs);
+    }
+}

@@ -33,7 +33,9 @@ public final class PeerClocks {
     private final BooleanSupplier areExpected;
     private volatile boolean tellNoTime;
 
-    /** @param areExpected whether other brokers may have replicas, and so are worth waiting for if none is registered */
+    /**
+     * @param areExpected whether other brokers may have replicas, and so are worth waiting for if none is registered
+     */
     public PeerClocks(BrokerRegistration self, OutgoingSecurity security, BooleanSupplier areExpected) {
         this.self = self;
         this.security = security;

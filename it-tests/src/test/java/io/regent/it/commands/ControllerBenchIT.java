@@ -16,6 +16,22 @@ class ControllerBenchIT {
 
     private static final Pattern NOT_MEASURED = Pattern.compile("\"(\\w+(Told|Ruler|Leaders)|keepUp\\w+)Ms\" : \\[ ]");
 
+    /** Each round shrinks some ISRs, and the next kills a broker that leads them. */
+    @Test
+    void everyPartitionStillFindsALeaderInTheThirdRound(@TempDir Path directory) throws Exception {
+        String report = PeerProcess.regent(
+                "compare",
+                "controller",
+                "--only=regent",
+                "--partitions=300",
+                "--created=1",
+                "--standby=0",
+                "--rounds=3",
+                "--dir=" + directory.resolve("files"));
+
+        assertThat(report).contains("death of broker 3", "states that brokers received match ZooKeeper");
+    }
+
     @Test
     void everythingIsMeasuredAndBrokersReceivedWhatZooKeeperHolds(@TempDir Path directory) throws Exception {
         Path json = directory.resolve("figures.json");

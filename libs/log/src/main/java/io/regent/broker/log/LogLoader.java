@@ -432,7 +432,8 @@ public final class LogLoader {
             discardAfter(segment);
             segment.log().truncateTo(segment.size() - result.truncatedBytes());
         }
-        boolean mayHaveChanged = result.truncatedBytes() > 0 || (!stored.clean() && (isActive || result.nextOffset() >= flushedTo));
+        boolean mayHaveChanged =
+                result.truncatedBytes() > 0 || (!stored.clean() && (isActive || result.nextOffset() >= flushedTo));
         if (mayHaveChanged && segment.size() > 0 && !recovery.foundTimestamps()) {
             FileTimes.afterRecovery(segment, environment.clock());
         }

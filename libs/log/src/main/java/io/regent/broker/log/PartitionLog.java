@@ -18,7 +18,6 @@ import org.apache.kafka.common.errors.InconsistentTopicIdException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.record.FileRecords.TimestampAndOffset;
 import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 import org.apache.kafka.server.common.OffsetAndEpoch;
@@ -211,7 +210,8 @@ public final class PartitionLog {
 
     /** Whether records would get this broker's time of day, which no other broker has confirmed yet. */
     public boolean needsPeerTime() {
-        return config().messageTimestampType == TimestampType.LOG_APPEND_TIME && store.environment().clock().awaitsPeer();
+        return config().messageTimestampType == TimestampType.LOG_APPEND_TIME
+                && store.environment().clock().awaitsPeer();
     }
 
     /**
@@ -420,7 +420,8 @@ public final class PartitionLog {
      */
     public int deleteOldSegments() {
         return store.onDisk("applying retention", () -> {
-            FileTimes.replaceUnknown(store.segments().values(), store.environment().clock());
+            FileTimes.replaceUnknown(
+                    store.segments().values(), store.environment().clock());
             int removed = 0;
             for (LogRetention rule : LogRetention.rulesOf(config())) {
                 removed += maintenance.retire(rule, timeIndexes);

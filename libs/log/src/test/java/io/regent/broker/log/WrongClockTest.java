@@ -36,12 +36,13 @@ class WrongClockTest {
 
     private PartitionLog log;
     private boolean isCompared = true;
-    private LogLoader.Checkpoints checkpoints = LogLoader.Checkpoints .NEW_LOG;
+    private LogLoader.Checkpoints checkpoints = LogLoader.Checkpoints.NEW_LOG;
 
     private void open(String... config) throws IOException {
         LogEnvironment environment = new LogEnvironment(
                 own,
-                ExpiryClock.of(() -> isCompared ? own.milliseconds() : 0, () -> isCompared ? rightMs : own.milliseconds()),
+                ExpiryClock.of(
+                        () -> isCompared ? own.milliseconds() : 0, () -> isCompared ? rightMs : own.milliseconds()),
                 new FakeScheduler(own),
                 new LogDirFailureChannel(1),
                 900_000,

@@ -6,8 +6,10 @@ import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.bench.broker.StateRequest;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
+import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.PartitionStateZnode;
+import java.util.List;
 import java.util.function.IntConsumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.zookeeper.data.Stat;
@@ -46,24 +48,35 @@ record SmallTrials(TestBed bed, Samples samples) {
     }
 
     private void alterPartition(int which) {
-        Catalog.Topic topic =
-                bed.catalog().topics().get(which % bed.catalog().topics().size());
+        List<Catalog.Topic> topics = bed.catalog().topics();
+        for (int i = 0; i < topics.size(); i++) {
+            if (shrinkOneIsr(topics.get((which + i) % topics.size()))) {
+                return;
+            }
+        }
+        throw new CommandFailure("no partition has a follower that could leave its ISR; raise --partitions");
+    }
+
+    private boolean shrinkOneIsr(Catalog.Topic topic) {
+        // The catalog lacks the ids of the topics that the controller has created.
+        if (topic.id().equals(TopicId.NONE)) {
+            return false;
+        }
         for (int number = 0; number < topic.partitions(); number++) {
-            PartitionId partition = new PartitionId(topic.name(), number);
-            PartitionState state = read(partition);
-            // The ISR may already be down to one member, as stopped brokers have left it.
-            if (state.isr().size() > 1 && bed.broker(state.leader()).isRunning()) {
+            PartitionState state = read(new PartitionId(topic.name(), number));
+            if (bed.catalog().canSpareLastMember(topic.first() + number, state.isr())
+                    && bed.broker(state.leader()).isRunning()) {
                 try (ControllerClient controller = ControllerClient.connect(bed)) {
                     Uuid id = new Uuid(
                             topic.id().mostSignificantBits(), topic.id().leastSignificantBits());
                     long began = System.nanoTime();
                     controller.shrinkIsr(bed.broker(state.leader()), id, number, state);
                     samples.addNanos(ControllerFigure.ALTER_PARTITION, System.nanoTime() - began);
-                    return;
+                    return true;
                 }
             }
         }
-        throw new IllegalStateException("no partition of " + topic.name() + " has a follower in sync");
+        return false;
     }
 
     private PartitionState read(PartitionId partition) {

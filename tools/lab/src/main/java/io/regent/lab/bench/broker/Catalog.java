@@ -1,5 +1,6 @@
 package io.regent.lab.bench.broker;
 
+import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,5 +122,10 @@ public final class Catalog {
             }
         }
         return false;
+    }
+
+    /** Whether an ISR can lose its last member. The second replica must stay, since it leads when the first stops. */
+    public boolean canSpareLastMember(int partition, Replicas isr) {
+        return isr.size() > 1 && isr.get(isr.size() - 1) != replicas(partition)[1];
     }
 }

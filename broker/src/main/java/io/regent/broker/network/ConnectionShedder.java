@@ -151,7 +151,7 @@ final class ConnectionShedder {
         boolean byDescriptors = limit == allowed;
         return List.of(node + " has " + open.size() + " of the " + limit + " connections that "
                 + (byDescriptors ? "its file descriptors allow" : "max.connections allows")
-                + ", beyond which new clients are refused; stop the client that leaks connections, or raise "
+                + ", beyond which clients lose connections or are refused; stop the client that leaks connections, or raise "
                 + (byDescriptors ? "the limit on open files" : "max.connections"));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import io.regent.it.fixtures.Guide;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.local.FreePorts;
 import io.regent.testing.TestPorts;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the lines of the quick start as they stand in the package's own copy of the page. */
 @Tag("thorough")
 class QuickStartIT {
-    private static final String INDENT = "    ";
     private static final String UP = "bin/regent cluster up";
 
     /** No other test listens on them: {@link TestPorts} and {@link FreePorts} give ports from 10,000 on. */
@@ -43,10 +43,9 @@ class QuickStartIT {
 
     @Test
     void everyLineSucceedsAndNoRecordIsLostOrReadTwice() throws Exception {
-        List<String> lines = Files.readAllLines(unpacked.home().resolve("docs/guide/quick-start.md")).stream()
-                .filter(line -> line.startsWith(INDENT))
-                .map(String::strip)
-                .toList();
+        String page = Files.readString(unpacked.home().resolve("docs/guide/quick-start.md"));
+        List<String> lines =
+                Guide.steps(page).stream().flatMap(step -> step.block().lines()).toList();
         assertThat(lines.getFirst()).isEqualTo(UP);
         ListMultimap<String, String> printed = ArrayListMultimap.create();
 
@@ -80,16 +79,7 @@ class QuickStartIT {
 
     private String run(String line) throws Exception {
         Path output = directory.resolve("output");
-        ProcessBuilder builder = unpacked.process(List.of("/bin/sh", "-c", line), output)
-                .directory(unpacked.home().toFile());
-        // No directory can be made there, so that no recording of a class archive outlives the test.
-        builder.environment().put("REGENT_CACHE_DIR", "/dev/null/cache");
-        // Twenty JVMs start here. PackageIT starts the package without these shortcuts.
-        builder.environment()
-                .put(
-                        "REGENT_JVM_OPTS",
-                        "-Dregent.no.warm.up=true -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
-        Process process = builder.start();
+        Process process = unpacked.shell(line, output).start();
         try {
             assertThat(process.waitFor(2 * ItCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as(line)

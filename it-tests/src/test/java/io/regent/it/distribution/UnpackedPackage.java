@@ -30,8 +30,12 @@ record UnpackedPackage(Path home, Path tools) {
         Path home = Files.createDirectory(directory.resolve(name));
         PeerProcess.run(List.of("tar", "xzf", archive.toString(), "--strip-components=1", "-C", home.toString()), "")
                 .succeeded();
-        Path tools = Files.createDirectory(directory.resolve("path"));
-        for (String tool : TOOLS) {
+        return new UnpackedPackage(home, Files.createDirectory(directory.resolve("path"))).install(TOOLS);
+    }
+
+    /** Puts these programs of the machine on the system's PATH. */
+    UnpackedPackage install(List<String> programs) throws IOException {
+        for (String tool : programs) {
             Path installed = Stream.of("/usr/bin", "/bin")
                     .map(each -> Path.of(each, tool))
                     .filter(Files::isExecutable)
@@ -39,7 +43,21 @@ record UnpackedPackage(Path home, Path tools) {
                     .orElseThrow();
             Files.createSymbolicLink(tools.resolve(tool), installed);
         }
-        return new UnpackedPackage(home, tools);
+        return this;
+    }
+
+    /** A shell that runs commands of the manual in the package's directory. */
+    ProcessBuilder shell(String commands, Path output) {
+        ProcessBuilder builder =
+                process(List.of("/bin/sh", "-c", commands), output).directory(home.toFile());
+        // No directory can be made there, so that no recording of a class archive outlives the test.
+        builder.environment().put("REGENT_CACHE_DIR", "/dev/null/cache");
+        // A page starts twenty JVMs. PackageIT starts the package without these shortcuts.
+        builder.environment()
+                .put(
+                        "REGENT_JVM_OPTS",
+                        "-Dregent.no.warm.up=true -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
+        return builder;
     }
 
     /** A process on that system, whose standard output and error go to the file. */

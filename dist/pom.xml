@@ -187,7 +187,7 @@
                   <src>${package}</src>
                   <type>archive</type>
                   <includes>*/conf/*</includes>
-                  <excludes>*/conf/server.properties</excludes>
+                  <excludes>*/conf/server.properties,*/conf/broker-*.properties</excludes>
                   <mapper>
                     <type>perm</type>
                     <strip>2</strip>

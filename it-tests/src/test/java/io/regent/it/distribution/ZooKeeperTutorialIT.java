@@ -87,6 +87,8 @@ class ZooKeeperTutorialIT {
                         "1 of 1 done");
         assertThat(output).as("the leader and replicas of the moved partition").containsPattern("(?m)^0 +3 +3,2 ");
 
+        // With unreplicated offsets, the group would still survive two kills of three by luck.
+        assertThat(output).doesNotContain("has only one replica");
         int move = output.indexOf("Stored plan");
         assertThat(records(output.substring(0, move)))
                 .as("read by the group")

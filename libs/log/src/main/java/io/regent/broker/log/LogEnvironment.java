@@ -94,7 +94,7 @@ public record LogEnvironment(
 
     /** The writes that show whether the disk of a log directory has stalled. */
     public PendingWrites writesIn(String logDir) {
-        return pendingWrites.computeIfAbsent(logDir, any -> new PendingWrites());
+        return pendingWrites.computeIfAbsent(logDir, any -> new PendingWrites(KernelThread::current));
     }
 
     public DiskSpace spaceIn(String logDir) {

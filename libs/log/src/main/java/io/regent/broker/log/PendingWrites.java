@@ -4,27 +4,40 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * The unfinished writes of one log directory for which a producer, a leader or the controller waits. Background flushes
  * and reads do not count, since they may take long on a disk that is only busy.
  *
- * <p>Any thread may write, and one thread calls {@link #tick}. A write costs two atomic additions and reads no clock:
- * it joins the current one of two generations, and a new generation begins at the first tick after the older one has
- * finished. Ages are counted in ticks, so a pause of the whole JVM adds only one.
+ * <p>Any thread may write, and one thread calls {@link #tick}. A write costs a few atomic operations and reads no
+ * clock: it joins the current one of two generations, and a new generation begins at the first tick after the older one
+ * has finished. Ages are counted in ticks, so a pause of the whole JVM adds only one.
  */
 public final class PendingWrites {
     /**
      * @param ticksOfOldest how many ticks the oldest unfinished write has seen at least; 0 if there is none
      * @param ticksWithoutProgress how many ticks have passed since a write has succeeded, or nothing but bookkeeping
-     *     was pending
+     *     was pending, without those at which the writer only needed a processor
      */
     public record Progress(long ticksOfOldest, long ticksWithoutProgress) {}
 
+    /** A thread that writes. */
+    public interface Writer {
+        /** Whether it runs or waits for a processor. It is false if that is unknown. */
+        boolean isRunnable();
+    }
+
+    private final Supplier<Writer> currentThread;
     private final AtomicInteger bookkeeping = new AtomicInteger();
     private final AtomicInteger even = new AtomicInteger();
     private final AtomicInteger odd = new AtomicInteger();
     private final Set<Runnable> wakeUps = new CopyOnWriteArraySet<>();
+
+    /** The thread of one pending write, or null. Later writes may well wait for its locks. */
+    private final AtomicReference<Writer> writer = new AtomicReference<>();
+
     private volatile AtomicInteger current = even;
     private volatile boolean advanced;
 
@@ -32,8 +45,13 @@ public final class PendingWrites {
     private AtomicInteger older = odd;
     private Progress progress = new Progress(0, 0);
 
+    public PendingWrites(Supplier<Writer> currentThread) {
+        this.currentThread = currentThread;
+    }
+
     /** Counts a write while it runs. */
     public <T> T call(LogEnvironment.DiskWork<T> write) throws IOException {
+        boolean isWatched = writer.compareAndSet(null, currentThread.get());
         AtomicInteger generation = begin();
         try {
             wake();
@@ -41,19 +59,20 @@ public final class PendingWrites {
             succeeded();
             return result;
         } finally {
-            generation.decrementAndGet();
+            end(generation, isWatched);
         }
     }
 
     /** As {@link #call}, for a write that handles its own disk errors. */
     public void run(Runnable write) {
+        boolean isWatched = writer.compareAndSet(null, currentThread.get());
         AtomicInteger generation = begin();
         try {
             wake();
             write.run();
             succeeded();
         } finally {
-            generation.decrementAndGet();
+            end(generation, isWatched);
         }
     }
 
@@ -74,6 +93,13 @@ public final class PendingWrites {
         AtomicInteger generation = current;
         generation.incrementAndGet();
         return generation;
+    }
+
+    private void end(AtomicInteger generation, boolean isWatched) {
+        generation.decrementAndGet();
+        if (isWatched) {
+            writer.set(null);
+        }
     }
 
     /**
@@ -119,12 +145,20 @@ public final class PendingWrites {
             current = empty;
             ticksOfOldest = older.get() == 0 ? 0 : 1;
         }
-        long ticksWithoutProgress = progress.ticksWithoutProgress() + 1;
+        long ticksWithoutProgress = progress.ticksWithoutProgress();
         if (advanced || older.get() + current.get() <= bookkeeping.get()) {
             advanced = false;
             ticksWithoutProgress = 0;
+        } else if (!needsOnlyProcessor()) {
+            ticksWithoutProgress++;
         }
         progress = new Progress(ticksOfOldest, ticksWithoutProgress);
         return progress;
+    }
+
+    /** On an overloaded machine, a first write needs seconds to load its code, although the disk is idle. */
+    private boolean needsOnlyProcessor() {
+        Writer watched = writer.get();
+        return watched != null && watched.isRunnable();
     }
 }

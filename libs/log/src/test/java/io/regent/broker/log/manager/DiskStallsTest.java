@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 /** A write lasts for the ticks that happen inside it. */
 class DiskStallsTest {
-    private final PendingWrites writes = new PendingWrites();
+    private boolean runnable;
+    private final PendingWrites writes = new PendingWrites(() -> () -> runnable);
     private boolean stalled;
     private boolean everStalled;
 
@@ -68,6 +69,28 @@ class DiskStallsTest {
             write(1);
             assertThat(stalled).isTrue();
         });
+    }
+
+    @Test
+    void aWriteThatOnlyLacksAProcessorMayTakeTenTimeouts() {
+        runnable = true;
+        write(10 * TICKS_PER_TIMEOUT);
+        assertThat(everStalled).isFalse();
+
+        tick(1);
+        write(10 * TICKS_PER_TIMEOUT + 1);
+        assertThat(stalled).isTrue();
+    }
+
+    @Test
+    void aWriterThatRunsForAMomentDoesNotEndItsStall() {
+        writes.run(() -> {
+            tick(TICKS_PER_TIMEOUT + 1);
+            runnable = true;
+            tick(1);
+        });
+
+        assertThat(stalled).isTrue();
     }
 
     @Test

@@ -13,13 +13,20 @@ import org.apache.kafka.common.KafkaException;
 /** What a listener holds while it is open. Any thread but its own may call it. */
 record BoundListener(Endpoint endpoint, Channel socket, ListenerThreads threads, ListenerSecurity security) {
     /**
+     * The places in the kernel's queue that are added for other nodes. Each of them opens several connections to a node
+     * that starts. A full queue drops them, so that a slow node looks cut off and is tried again and again.
+     */
+    private static final int BACKLOG_FOR_NODES = 1_000;
+
+    /**
      * Binds the socket, but accepts no connections yet.
      *
      * @throws KafkaException naming the listener and the address that cannot be bound; everything is closed then
      */
-    void bind(NetworkSettings settings) {
+    void bind(NetworkSettings settings, boolean servesNodes) {
+        long backlog = (long) settings.socketListenBacklogSize() + (servesNodes ? BACKLOG_FOR_NODES : 0);
         socket.config().setAutoRead(false);
-        socket.config().setOption(ChannelOption.SO_BACKLOG, settings.socketListenBacklogSize());
+        socket.config().setOption(ChannelOption.SO_BACKLOG, (int) Math.min(backlog, Integer.MAX_VALUE));
         socket.config().setOption(ChannelOption.SO_REUSEADDR, true);
         // Connections inherit it. -1 leaves a buffer's size to the operating system.
         if (settings.socketReceiveBufferBytes() > 0) {

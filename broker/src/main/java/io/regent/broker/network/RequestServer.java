@@ -147,7 +147,7 @@ public final class RequestServer implements AutoCloseable {
                 transport.serverChannel().get(),
                 new ListenerThreads(listener, transport, idle),
                 security);
-        added.bind(settings);
+        added.bind(settings, listener.interBroker());
         bound.put(listener.name(), added);
         measure(listener.name());
         LOG.debug(

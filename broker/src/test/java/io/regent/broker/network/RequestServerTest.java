@@ -1,11 +1,13 @@
 package io.regent.broker.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.network.transport.SocketTransport;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.AbstractMap;
 import java.util.List;
@@ -43,6 +45,22 @@ class RequestServerTest {
                 RequestHeader header = early.send(RequestOrderTest.listGroups(), 1);
                 server.serve(ANSWER);
                 assertThat(early.receive(header)).isNotNull();
+            }
+        }
+    }
+
+    /** Each node makes two idle connections, one for a delayed heartbeat, and one to fetch. */
+    @Test
+    void thirtyNodesCanConnectBeforeTheBrokerAcceptsAny() throws IOException {
+        try (RequestServer server = new RequestServer(TestServer.config(Map.of()))) {
+            server.bind();
+            for (int i = 0; i < 30 * 4; i++) {
+                // A closed connection keeps its place in the queue.
+                try (Socket socket = new Socket()) {
+                    assertThatCode(() -> socket.connect(server.boundAddress(PLAINTEXT), 5_000))
+                            .as("connection %d", i)
+                            .doesNotThrowAnyException();
+                }
             }
         }
     }

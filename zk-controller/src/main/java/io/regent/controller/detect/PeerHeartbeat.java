@@ -207,10 +207,9 @@ final class PeerHeartbeat {
         if (watched != null && state.isHeartbeatDue(tick.roundMs())) {
             sendOnWatched(nowMs);
         }
-        boolean isBusyStarting = tick.allowsSlowStart()
-                && nowMs < startingUntilMs
-                && state.acceptedMs().isPresent();
-        boolean triesRarely = tick.isOverload() || isBusyStarting || (tick.isDistant() && isSlow(nowMs));
+        boolean isReached = state.acceptedMs().isPresent();
+        boolean isBusyStarting = tick.allowsSlowStart() && nowMs < startingUntilMs && isReached;
+        boolean triesRarely = tick.isOverload() || isBusyStarting || (tick.isDistant() && (isReached || isSlow(nowMs)));
         if (state.needsSecondConnection(nowMs, timeoutMs)
                 && isSecondDue(nowMs, triesRarely ? TIMEOUTS_PER_RARE_TRY * timeoutMs : timeoutMs)) {
             closeSecond();

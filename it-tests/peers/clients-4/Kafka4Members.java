@@ -5,10 +5,13 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -21,6 +24,7 @@ import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import org.apache.kafka.streams.internals.ConsumerWrapper;
 import org.apache.kafka.streams.processor.api.ContextualProcessor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
@@ -59,7 +63,7 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
     }
 
     private static void fail(Throwable error) {
-        System.out.println("FATAL " + Utils.stackTrace(error));
+        System.out.print(Utils.stackTrace(error).replaceAll("(?m)^", "FATAL "));
     }
 
     private void report(String event, Object subject) {
@@ -87,7 +91,8 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
                 consumer.subscribe(List.of(topic), this);
             }
             while (!stop.isDone()) {
-                ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(300));
+                ConsumerRecords<String, String> records =
+                        pollOrRecover(consumer, Duration.ofMillis(300), () -> rewindToCommitted(consumer));
                 if (records.isEmpty()) {
                     continue;
                 }
@@ -100,6 +105,40 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
                     producer.commitTransaction();
                 }
                 records.forEach(record -> report("committed", record.value()));
+            }
+        }
+    }
+
+    /**
+     * Survives a race in the client of the consumer and streams protocols (Kafka 4.3.1 and 4.4.0): a poll fails if the
+     * background thread notices a partition's new leader while the poll parses records of that partition.
+     *
+     * @param recovery gets back the records that the failed poll had taken from other partitions. The client drops
+     *     them, although it has advanced their positions.
+     */
+    private static <K, V> ConsumerRecords<K, V> pollOrRecover(
+            Consumer<K, V> consumer, Duration timeout, Runnable recovery) {
+        try {
+            return consumer.poll(timeout);
+        } catch (IllegalStateException e) {
+            if (!"Cannot set a new position without a valid current position".equals(e.getMessage())) {
+                throw e;
+            }
+            System.out.println("Recovering from a race in the client: " + e);
+            recovery.run();
+            return ConsumerRecords.empty();
+        }
+    }
+
+    /** Repeats no record, because a member commits all that it has read before it polls again. */
+    private static void rewindToCommitted(Consumer<?, ?> consumer) {
+        Set<TopicPartition> partitions = consumer.assignment();
+        Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(partitions);
+        for (TopicPartition partition : partitions) {
+            if (committed.get(partition) == null) {
+                consumer.seekToBeginning(List.of(partition));
+            } else {
+                consumer.seek(partition, committed.get(partition));
             }
         }
     }
@@ -121,12 +160,15 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
         partitions.forEach(partition -> report("revoked", partition));
     }
 
-    /** Writes 1, 2, 3 and so on for the records that it reads, through a repartition topic and a store with a changelog. */
+    /**
+     * Writes 1, 2, 3 and so on for the records that it reads, through a repartition topic and a store with a changelog.
+     */
     private void count() {
         settings.put("application.id", group);
         settings.put("default.key.serde", Serdes.StringSerde.class);
         settings.put("default.value.serde", Serdes.StringSerde.class);
         settings.put("statestore.cache.max.bytes", "0");
+        settings.putAll(StreamsConsumer.SETTINGS);
         StreamsBuilder builder = new StreamsBuilder();
         builder.<String, String>stream(topic)
                 .process(TaskReporter::new)
@@ -143,6 +185,23 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
             });
             streams.start();
             stop.join();
+        }
+    }
+
+    /**
+     * Streams holds records that it has not committed, so it cannot rewind, and replacing its thread would revoke its
+     * tasks. It polls one record at a time instead, which leaves a failed poll nothing to drop.
+     */
+    public static final class StreamsConsumer extends ConsumerWrapper {
+        static final Map<String, Object> SETTINGS = Map.of(
+                StreamsConfig.InternalConfig.INTERNAL_CONSUMER_WRAPPER,
+                StreamsConsumer.class,
+                "main.consumer.max.poll.records",
+                "1");
+
+        @Override
+        public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
+            return pollOrRecover(delegate, timeout, () -> {});
         }
     }
 

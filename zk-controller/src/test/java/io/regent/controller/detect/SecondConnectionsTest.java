@@ -1,0 +1,103 @@
+package io.regent.controller.detect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.EventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.regent.common.net.HostResolver;
+import io.regent.controller.link.transport.Connector;
+import io.regent.metadata.Endpoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** A node has just started, and watches a much older peer that has never responded to it. The test moves the time. */
+class SecondConnectionsTest {
+    private static final long TIMEOUT_MS = 2_000;
+    private static final long TICK_MS = 100;
+    private static final long WATCHED_MS = 6 * TIMEOUT_MS;
+
+    private final List<Long> attemptsMs = new ArrayList<>();
+    private boolean accepts = true;
+    private boolean isDistant = true;
+    private long passedMs;
+
+    @Test
+    void aDistantPeerThatAcceptsIsTriedOnceInFiveTimeouts() {
+        watch();
+
+        assertThat(attemptsMs).containsExactly(1_000L, 11_000L);
+    }
+
+    @Test
+    void aDistantPeerThatDoesNotAcceptIsTriedInEachTimeout() {
+        accepts = false;
+        watch();
+
+        assertThat(attemptsMs).containsExactly(1_000L, 3_000L, 5_000L, 7_000L, 9_000L, 11_000L);
+    }
+
+    @Test
+    void anAssignedPeerIsTriedInEachTimeout() {
+        isDistant = false;
+        watch();
+
+        assertThat(attemptsMs).containsExactly(1_000L, 3_000L, 5_000L, 7_000L, 9_000L, 11_000L);
+    }
+
+    private void watch() {
+        EmbeddedChannel first = new EmbeddedChannel();
+        first.freezeTime();
+        PeerHeartbeat heartbeat = new PeerHeartbeat(
+                first.eventLoop(),
+                2,
+                new Endpoint("INTERNAL", "PLAINTEXT", "peer", 9092),
+                new HeartbeatTimeouts(0, TIMEOUT_MS),
+                new FakeConnector(),
+                new IgnoredReports());
+        heartbeat.connected(first);
+        for (passedMs = 0; passedMs < WATCHED_MS; passedMs += TICK_MS) {
+            long nowMs = SocketPeerWatch.nowMs(first.eventLoop());
+            heartbeat.tick(new PeerHeartbeat.Tick(nowMs, nowMs, false, false, isDistant));
+            first.advanceTimeBy(TICK_MS, TimeUnit.MILLISECONDS);
+        }
+        heartbeat.close();
+        first.finishAndReleaseAll();
+    }
+
+    private final class FakeConnector extends Connector {
+        FakeConnector() {
+            super("INTERNAL", HostResolver.SYSTEM);
+        }
+
+        @Override
+        public ChannelFuture connect(
+                EventLoop loop,
+                int brokerId,
+                Endpoint endpoint,
+                long timeoutMs,
+                ChannelHandler handler,
+                Option<?>... options) {
+            attemptsMs.add(passedMs);
+            EmbeddedChannel second = new EmbeddedChannel(handler);
+            return accepts ? second.newSucceededFuture() : second.newPromise();
+        }
+    }
+
+    private static final class IgnoredReports implements PeerHeartbeat.Listener {
+        @Override
+        public void hangs(String evidence) {}
+
+        @Override
+        public void silent() {}
+
+        @Override
+        public void respondsAgain() {}
+
+        @Override
+        public void answered(long rollCall) {}
+    }
+}

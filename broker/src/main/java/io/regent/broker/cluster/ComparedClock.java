@@ -199,6 +199,11 @@ final class ComparedClock implements ExpiryClock {
     }
 
     private void adopt(Optional<Sample> sample, long sentMs) {
+        if (sample.isEmpty()
+                && now().filter(time -> time.skewMs(thread.timeOfDayMs()) != 0).isPresent()) {
+            // The own clock does not become right because the only broker that tells its time is restarting.
+            return;
+        }
         sample.ifPresent(taken -> owner = taken.owner());
         known = sample.map(taken -> RemoteTime.sampled(taken.timeMs(), sentMs, thread.nowMs()));
         hasNoOtherClock = sample.isEmpty() && !isSampleOutdated;

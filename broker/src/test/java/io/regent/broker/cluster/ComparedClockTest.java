@@ -158,6 +158,20 @@ class ComparedClockTest {
     }
 
     @Test
+    void aDisagreementOutlastsTheOtherClockUntilTheOwnIsCorrected() {
+        skewMs = ERROR_MS;
+        start();
+
+        response = () -> CompletableFuture.completedFuture(null);
+        pass(100);
+        assertBothTimesWithWarning();
+
+        skewMs = 0;
+        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
+        assertOwnTimeWithoutWarning();
+    }
+
+    @Test
     void nothingExpiresBetweenTheArrivalOfASecondBrokerAndItsResponse() {
         ComparedClock first = new ComparedClock(new SteppedThread(), "another broker", 60);
         response = () -> CompletableFuture.completedFuture(null);

@@ -2,6 +2,9 @@ package io.regent.broker.log;
 
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.record.Records;
 import org.apache.kafka.storage.internals.log.LogSegment;
 
 /**
@@ -28,9 +31,16 @@ final class FileTimes {
 
     /** As {@link #correct}, but only for a segment that expires by its file. */
     static void afterTruncation(LogSegment segment, LogEnvironment environment) throws IOException {
-        if (segment.size() > 0 && segment.maxTimestampSoFar() < 0) {
+        if (segment.size() > 0 && (segment.maxTimestampSoFar() < 0 || beginsInOldFormat(segment))) {
             correct(segment, environment);
         }
+    }
+
+    /** Whether the first batch is older than v2. It parses nothing, since the batch may be damaged. */
+    static boolean beginsInOldFormat(LogSegment segment) throws IOException {
+        ByteBuffer magic = ByteBuffer.allocate(Records.MAGIC_LENGTH);
+        return segment.log().channel().read(magic, Records.MAGIC_OFFSET) > 0
+                && magic.get(0) < RecordBatch.MAGIC_VALUE_V2;
     }
 
     /** Removes the unused end of a preallocated file. */

@@ -9,11 +9,16 @@ import java.util.Optional;
 /**
  * A thread as Linux sees it. Java calls a thread runnable also while it waits for a disk, but the kernel does not. Any
  * thread may ask.
- *
- * @param stat the file with the thread's state, or empty on other systems
  */
-record KernelThread(Optional<Path> stat) implements PendingWrites.Writer {
+final class KernelThread implements PendingWrites.Writer {
     private static final ThreadLocal<KernelThread> CURRENT = ThreadLocal.withInitial(KernelThread::find);
+
+    /** The file with the thread's state, or empty on other systems. */
+    private final Optional<Path> stat;
+
+    private KernelThread(Optional<Path> stat) {
+        this.stat = stat;
+    }
 
     static KernelThread current() {
         return CURRENT.get();

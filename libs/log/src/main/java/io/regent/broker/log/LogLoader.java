@@ -434,7 +434,9 @@ public final class LogLoader {
         }
         boolean mayHaveChanged =
                 result.truncatedBytes() > 0 || (!stored.clean() && (isActive || result.nextOffset() >= flushedTo));
-        if (mayHaveChanged && segment.size() > 0 && !recovery.foundTimestamps()) {
+        if (mayHaveChanged
+                && segment.size() > 0
+                && (!recovery.foundTimestamps() || FileTimes.beginsInOldFormat(segment))) {
             FileTimes.afterRecovery(segment, environment.clock());
         }
         if (!isActive) {

@@ -1,10 +1,11 @@
 package io.regent.broker.log;
 
 import java.io.IOException;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
@@ -35,8 +36,8 @@ public final class PendingWrites {
     private final AtomicInteger odd = new AtomicInteger();
     private final Set<Runnable> wakeUps = new CopyOnWriteArraySet<>();
 
-    /** The thread of one pending write, or null. Later writes may well wait for its locks. */
-    private final AtomicReference<Writer> writer = new AtomicReference<>();
+    /** The threads of the pending writes, oldest first. */
+    private final Queue<Writer> writers = new ConcurrentLinkedQueue<>();
 
     private volatile AtomicInteger current = even;
     private volatile boolean advanced;
@@ -51,28 +52,28 @@ public final class PendingWrites {
 
     /** Counts a write while it runs. */
     public <T> T call(LogEnvironment.DiskWork<T> write) throws IOException {
-        boolean isWatched = writer.compareAndSet(null, currentThread.get());
-        AtomicInteger generation = begin();
+        Writer writer = currentThread.get();
+        AtomicInteger generation = begin(writer);
         try {
             wake();
             T result = write.run();
             succeeded();
             return result;
         } finally {
-            end(generation, isWatched);
+            end(generation, writer);
         }
     }
 
     /** As {@link #call}, for a write that handles its own disk errors. */
     public void run(Runnable write) {
-        boolean isWatched = writer.compareAndSet(null, currentThread.get());
-        AtomicInteger generation = begin();
+        Writer writer = currentThread.get();
+        AtomicInteger generation = begin(writer);
         try {
             wake();
             write.run();
             succeeded();
         } finally {
-            end(generation, isWatched);
+            end(generation, writer);
         }
     }
 
@@ -89,17 +90,16 @@ public final class PendingWrites {
         }
     }
 
-    private AtomicInteger begin() {
+    private AtomicInteger begin(Writer writer) {
+        writers.add(writer);
         AtomicInteger generation = current;
         generation.incrementAndGet();
         return generation;
     }
 
-    private void end(AtomicInteger generation, boolean isWatched) {
+    private void end(AtomicInteger generation, Writer writer) {
         generation.decrementAndGet();
-        if (isWatched) {
-            writer.set(null);
-        }
+        writers.remove(writer);
     }
 
     /**
@@ -158,7 +158,8 @@ public final class PendingWrites {
 
     /** On an overloaded machine, a first write needs seconds to load its code, although the disk is idle. */
     private boolean needsOnlyProcessor() {
-        Writer watched = writer.get();
-        return watched != null && watched.isRunnable();
+        // Later writes may well wait for the locks of the oldest.
+        Writer oldest = writers.peek();
+        return oldest != null && oldest.isRunnable();
     }
 }

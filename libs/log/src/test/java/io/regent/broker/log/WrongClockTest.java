@@ -14,6 +14,8 @@ import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
@@ -90,6 +92,31 @@ class WrongClockTest {
         log.truncateTo(1);
 
         assertKeptForTheRetention();
+    }
+
+    /** They have timestamps, but the cleaner judges them by their file. */
+    @Test
+    void neitherATruncationNorACrashAgesTombstonesOfAnOldFormat() throws IOException {
+        open("cleanup.policy", "compact");
+        for (long offset = 0; offset < 2; offset++) {
+            log.appendAsFollower(
+                    MemoryRecords.withRecords(
+                            RecordBatch.MAGIC_VALUE_V1,
+                            offset,
+                            Compression.NONE,
+                            TimestampType.CREATE_TIME,
+                            new SimpleRecord(rightMs, new byte[1], null)),
+                    5);
+        }
+
+        log.truncateTo(1);
+        assertThat(log.store().active().lastModified()).isEqualTo(rightMs);
+
+        log.store().active().setLastModified(own.milliseconds());
+        log.closeHandlers();
+        checkpoints = new LogLoader.Checkpoints(false, 0, 0);
+        open("cleanup.policy", "compact");
+        assertThat(log.store().active().lastModified()).isEqualTo(rightMs);
     }
 
     @Test

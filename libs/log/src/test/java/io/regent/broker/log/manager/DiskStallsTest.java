@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.log.PendingWrites;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +81,26 @@ class DiskStallsTest {
         tick(1);
         write(10 * TICKS_PER_TIMEOUT + 1);
         assertThat(stalled).isTrue();
+    }
+
+    @Test
+    void aWriteThatOutlastsAnEarlierOneMayLackAProcessorToo() {
+        runnable = true;
+        CompletableFuture<Void> began = new CompletableFuture<>();
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        CompletableFuture<Void> earlier = CompletableFuture.runAsync(() -> writes.run(() -> {
+            began.complete(null);
+            mayEnd.join();
+        }));
+        began.join();
+
+        writes.run(() -> {
+            mayEnd.complete(null);
+            earlier.join();
+            tick(2 * TICKS_PER_TIMEOUT);
+        });
+
+        assertThat(everStalled).isFalse();
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -25,6 +26,7 @@ import org.apache.kafka.admin.AdminUtils;
 import org.apache.kafka.admin.BrokerMetadata;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Plans for clusters of 100 and 110 brokers whose topics Kafka has placed. The long test prints the table of the
@@ -134,6 +136,7 @@ class PlannerScaleTest {
 
     @Test
     @Tag("long")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void largePlansAreNearTheirBoundsAndFinal() {
         int partitions = Integer.getInteger("planner.partitions", 200_000);
         for (Scenario scenario : scenarios(partitions)) {

@@ -22,6 +22,7 @@ import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.server.util.KafkaScheduler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * file calls of each whole process.
  */
 @Tag("long")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("alone")
 @EnabledOnOs(OS.LINUX)
 class RestartCostTest {

@@ -52,7 +52,9 @@ final class ManyBrokers {
                 .mapToObj(id -> List.of(id, id % COUNT + 1, (id + 1) % COUNT + 1))
                 .toList();
         cluster.create(ItCluster.placed(TOPIC, replicas).configs(Map.of("min.insync.replicas", "2")));
-        return new AckedLoad(cluster.bootstrap(), TOPIC);
+        // In small bursts nearly each record is a request of its own. These alone fill two cores, and leave the network
+        // thread of a returning broker under 2 % of one, with which no broker is healthy.
+        return AckedLoad.inLargeBursts(cluster, TOPIC);
     }
 
     /** Waits until all partitions accept writes, and returns the longest wait for a write since the last call. */

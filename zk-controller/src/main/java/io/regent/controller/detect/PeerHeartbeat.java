@@ -82,6 +82,7 @@ final class PeerHeartbeat {
     private boolean backsOff;
 
     private Channel watched;
+    private long watchedSinceMs;
     private Channel second;
     private long secondTriedMs;
 
@@ -119,6 +120,7 @@ final class PeerHeartbeat {
             return;
         }
         watched = made;
+        watchedSinceMs = SocketPeerWatch.nowMs(loop);
         backsOff = false;
         HeartbeatFrame.onResponse(made.pipeline(), () -> {
             responded(made);
@@ -211,6 +213,7 @@ final class PeerHeartbeat {
         boolean isBusyStarting = tick.allowsSlowStart() && nowMs < startingUntilMs && isReached;
         boolean triesRarely = tick.isOverload() || isBusyStarting || (tick.isDistant() && (isReached || isSlow(nowMs)));
         if (state.needsSecondConnection(nowMs, timeoutMs)
+                && !(tick.isDistant() && awaitsFirstResponse(nowMs))
                 && isSecondDue(nowMs, triesRarely ? TIMEOUTS_PER_RARE_TRY * timeoutMs : timeoutMs)) {
             closeSecond();
             secondTriedMs = nowMs;
@@ -219,6 +222,16 @@ final class PeerHeartbeat {
         if (!isBusyStarting || silent || state.isOverdue(nowMs, HeartbeatState.TIMEOUTS_TO_START * timeoutMs)) {
             report(nowMs, tick.isOverload());
         }
+    }
+
+    /**
+     * Whether a process that may be starting has yet to respond on a recent connection. That connection is hardly
+     * broken, and a second one from every node would only delay the responses.
+     */
+    private boolean awaitsFirstResponse(long nowMs) {
+        return watched != null
+                && (presumedDead || !state.hasResponded())
+                && nowMs - watchedSinceMs < TIMEOUTS_PER_RARE_TRY * timeouts.shortestMs();
     }
 
     /**

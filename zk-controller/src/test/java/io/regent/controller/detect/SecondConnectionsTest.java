@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class SecondConnectionsTest {
     private static final long TIMEOUT_MS = 2_000;
     private static final long TICK_MS = 100;
-    private static final long WATCHED_MS = 6 * TIMEOUT_MS;
+    private static final long WATCHED_MS = 11 * TIMEOUT_MS;
 
     private final List<Long> attemptsMs = new ArrayList<>();
     private boolean accepts = true;
@@ -29,15 +29,15 @@ class SecondConnectionsTest {
     void aDistantPeerThatAcceptsIsTriedOnceInFiveTimeouts() {
         watch();
 
-        assertThat(attemptsMs).containsExactly(1_000L, 11_000L);
+        assertThat(attemptsMs).containsExactly(10_000L, 20_000L);
     }
 
     @Test
-    void aDistantPeerThatDoesNotAcceptIsTriedInEachTimeout() {
+    void aDistantPeerThatDoesNotAcceptIsTriedInEachTimeoutOnceTheFirstConnectionIsOld() {
         accepts = false;
         watch();
 
-        assertThat(attemptsMs).containsExactly(1_000L, 3_000L, 5_000L, 7_000L, 9_000L, 11_000L);
+        assertThat(attemptsMs).containsExactly(10_000L, 12_000L, 14_000L, 16_000L, 18_000L, 20_000L);
     }
 
     @Test
@@ -45,7 +45,7 @@ class SecondConnectionsTest {
         isDistant = false;
         watch();
 
-        assertThat(attemptsMs).containsExactly(1_000L, 3_000L, 5_000L, 7_000L, 9_000L, 11_000L);
+        assertThat(attemptsMs).startsWith(1_000L, 3_000L, 5_000L).hasSize(11);
     }
 
     private void watch() {

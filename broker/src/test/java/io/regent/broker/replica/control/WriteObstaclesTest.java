@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.PausingSegment;
+import io.regent.broker.log.StalledWriter;
 import io.regent.broker.log.manager.DiskStalls;
 import io.regent.controller.loop.port.UnreliablePeers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
@@ -103,7 +103,7 @@ class WriteObstaclesTest {
         PartitionLog log = broker.replicas.partitions().requireLog(TestBroker.PARTITION);
 
         PausingSegment.firstOf(log).beforeFlush(() -> {
-            IntStream.range(0, 2 * DiskStalls.TICKS_PER_TIMEOUT).forEach(tick -> stalls.tick(false));
+            StalledWriter.waitTwoTimeouts(stalls, false);
             assertThat(stalls.refusesWrites(log.logDir())).isFalse();
             stalls.tick(true);
             assertThat(produce(broker, 1, "a").join().error).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);

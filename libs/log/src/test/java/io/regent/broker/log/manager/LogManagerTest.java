@@ -12,6 +12,7 @@ import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.PausingSegment;
+import io.regent.broker.log.StalledWriter;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -134,11 +135,7 @@ class LogManagerTest {
         LogManager manager = start("a", "b");
         PartitionLog log = manager.getOrCreate(ORDERS, Optional.empty(), true);
         append(log, "1");
-        PausingSegment.firstOf(log).beforeFlush(() -> {
-            for (int tick = 0; tick < 2 * DiskStalls.TICKS_PER_TIMEOUT; tick++) {
-                manager.stalls().tick(true);
-            }
-        });
+        PausingSegment.firstOf(log).beforeFlush(() -> StalledWriter.waitTwoTimeouts(manager.stalls(), true));
 
         append(log, "2");
 
@@ -156,9 +153,7 @@ class LogManagerTest {
         append(log, LogFixture.idempotent(7, 0, 1, LogFixture.record("k", "2")));
         Map<Long, Boolean> stalledByLogEnd = new HashMap<>();
         beforeEachIndex(PausingSegment.firstOf(log), () -> {
-            for (int tick = 0; tick < 2 * DiskStalls.TICKS_PER_TIMEOUT; tick++) {
-                manager.stalls().tick(false);
-            }
+            StalledWriter.waitTwoTimeouts(manager.stalls(), false);
             stalledByLogEnd.put(log.logEndOffset(), !manager.stalls().stalled().isEmpty());
         });
 

@@ -2,6 +2,7 @@ package io.regent.controller.detect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A node has just started, and watches a much older peer that has never responded to it. The test moves the time. */
+/** A node watches a peer that does not respond on a new connection. The test moves the time. */
 class SecondConnectionsTest {
     private static final long TIMEOUT_MS = 2_000;
     private static final long TICK_MS = 100;
@@ -23,6 +24,7 @@ class SecondConnectionsTest {
     private final List<Long> attemptsMs = new ArrayList<>();
     private boolean accepts = true;
     private boolean isDistant = true;
+    private boolean hasDied;
     private long passedMs;
 
     @Test
@@ -38,6 +40,15 @@ class SecondConnectionsTest {
         watch();
 
         assertThat(attemptsMs).containsExactly(10_000L, 12_000L, 14_000L, 16_000L, 18_000L, 20_000L);
+    }
+
+    @Test
+    void aDistantPeerThatReturnsAfterItsDeathGetsFiveTimeoutsForItsFirstResponse() {
+        hasDied = true;
+
+        watch();
+
+        assertThat(attemptsMs).containsExactly(10_000L, 20_000L);
     }
 
     @Test
@@ -58,6 +69,9 @@ class SecondConnectionsTest {
                 new HeartbeatTimeouts(0, TIMEOUT_MS),
                 new FakeConnector(),
                 new IgnoredReports());
+        if (hasDied) {
+            respondAndDie(heartbeat);
+        }
         heartbeat.connected(first);
         for (passedMs = 0; passedMs < WATCHED_MS; passedMs += TICK_MS) {
             long nowMs = SocketPeerWatch.nowMs(first.eventLoop());
@@ -66,6 +80,15 @@ class SecondConnectionsTest {
         }
         heartbeat.close();
         first.finishAndReleaseAll();
+    }
+
+    private static void respondAndDie(PeerHeartbeat heartbeat) {
+        EmbeddedChannel earlier = new EmbeddedChannel();
+        heartbeat.connected(earlier);
+        earlier.writeInbound(Unpooled.copyInt(Integer.BYTES, 0));
+        assertThat(heartbeat.isSettled()).isTrue();
+        earlier.finishAndReleaseAll();
+        heartbeat.presumeDead();
     }
 
     private final class FakeConnector extends Connector {

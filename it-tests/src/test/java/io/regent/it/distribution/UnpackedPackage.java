@@ -56,7 +56,8 @@ record UnpackedPackage(Path home, Path tools) {
         builder.environment()
                 .put(
                         "REGENT_JVM_OPTS",
-                        "-Dregent.no.warm.up=true -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
+                        "-Dregent.no.warm.up=true -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m"
+                                + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
         return builder;
     }
 

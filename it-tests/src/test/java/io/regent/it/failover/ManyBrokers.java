@@ -20,11 +20,11 @@ final class ManyBrokers {
 
     private ManyBrokers() {}
 
-    /** Brokers compile and warm up as in a local cluster, without the shortcuts of short tests. */
+    /** Brokers warm up as in a local cluster, which those of short tests do not. */
     static NodeLauncher regent() {
         List<String> jvm = new ArrayList<>(BrokerJvm.regentsOwn());
         jvm.addAll(BrokerJvm.QUICK_COMPILER_ONLY);
-        jvm.addAll(List.of("-XX:CompileThresholdScaling=1", "-Dregent.no.warm.up=false"));
+        jvm.add("-Dregent.no.warm.up=false");
         return new RegentLauncher(jvm);
     }
 

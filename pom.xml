@@ -102,6 +102,8 @@
          the large modules have two. Thorough tests mostly wait, and get more. -->
     <first.level.forks>1</first.level.forks>
     <test.forks>${first.level.forks}</test.forks>
+    <!-- The same for the tests with processes, whose clusters mostly start or wait for a timeout. -->
+    <it.forks>3</it.forks>
     <!-- The time limits end a test that hangs. No test stops the machine, so ZooKeeper need not wait for its disk. -->
     <test.jvm.args>-Dregent.no.warm.up=true -Dzookeeper.forceSync=no -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
     <!-- The level of tests that runs, as an expression of tags. Each test is in exactly one level: docs/development/testing.md. -->
@@ -510,8 +512,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- Clusters mostly start, or wait for a time-out. -->
-            <forkCount>3</forkCount>
+            <forkCount>${it.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
             <argLine>${test.jvm.tuning} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -653,7 +654,7 @@
       <id>thorough</id>
       <properties>
         <test.level>thorough &amp; !long</test.level>
-        <test.forks>3</test.forks>
+        <test.forks>4</test.forks>
         <production.compiler.phase>test</production.compiler.phase>
         <test.archive>true</test.archive>
       </properties>

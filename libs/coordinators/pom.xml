@@ -11,6 +11,10 @@
   <name>Regent :: coordinators</name>
   <description>The coordinators of groups and transactions</description>
 
+  <properties>
+    <first.level.forks>2</first.level.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The shipped rule file for Prometheus. {@link WatchedClusterIT} checks that brokers export its metrics. */
+/** The shipped rule file for Prometheus. {@link WatchedClusterTest} checks that brokers export its metrics. */
 class AlertRulesTest {
     private static final Path ROOT = Path.of("../..");
     private static final Path RULES = ROOT.resolve("dist/prometheus/prometheus-alerts.yml");

@@ -62,7 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three brokers as processes, watched over HTTP while they work and while their controller is killed. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("thorough")
-class WatchedClusterIT {
+class WatchedClusterTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int BROKERS = 3;
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*\"");
@@ -94,7 +94,7 @@ class WatchedClusterIT {
             broker.start();
         }
         BROKER_PROCESSES.forEach(BrokerProcess::awaitReady);
-        BROKER_PROCESSES.forEach(WatchedClusterIT::awaitAllLive);
+        BROKER_PROCESSES.forEach(WatchedClusterTest::awaitAllLive);
         Map<String, Object> client = Map.of("bootstrap.servers", bootstrap());
         try (Admin admin = Admin.create(client)) {
             admin.createTopics(List.of(new NewTopic("orders", 12, (short) 3)))
@@ -161,7 +161,7 @@ class WatchedClusterIT {
     @Test
     void aPrometheusServerScrapesWithoutAWarningAndFindsTheSeriesOfCommonDashboards() throws Exception {
         List<String> queries =
-                Files.readAllLines(Path.of(WatchedClusterIT.class
+                Files.readAllLines(Path.of(WatchedClusterTest.class
                                 .getResource("dashboards.txt")
                                 .toURI()))
                         .stream()

@@ -229,9 +229,11 @@ final class PeerHeartbeat {
      * broken, and a second one from every node would only delay the responses.
      */
     private boolean awaitsFirstResponse(long nowMs) {
-        return watched != null
-                && (presumedDead || !state.hasResponded())
-                && nowMs - watchedSinceMs < TIMEOUTS_PER_RARE_TRY * timeouts.shortestMs();
+        long timeoutMs = timeouts.shortestMs();
+        boolean isRecent = watched != null && nowMs - watchedSinceMs < TIMEOUTS_PER_RARE_TRY * timeoutMs;
+        // A peer must get its chance on a second connection before it is reported.
+        boolean isReportNear = !silent && state.isSilent(nowMs + timeoutMs, timeoutMs);
+        return isRecent && (presumedDead || (!state.hasResponded() && !isReportNear));
     }
 
     /**

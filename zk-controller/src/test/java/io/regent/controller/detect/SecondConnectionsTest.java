@@ -22,6 +22,7 @@ class SecondConnectionsTest {
     private static final long WATCHED_MS = 11 * TIMEOUT_MS;
 
     private final List<Long> attemptsMs = new ArrayList<>();
+    private final List<Long> reportsMs = new ArrayList<>();
     private boolean accepts = true;
     private boolean isDistant = true;
     private boolean hasDied;
@@ -31,7 +32,14 @@ class SecondConnectionsTest {
     void aDistantPeerThatAcceptsIsTriedOnceInFiveTimeouts() {
         watch();
 
-        assertThat(attemptsMs).containsExactly(10_000L, 20_000L);
+        assertThat(attemptsMs).containsExactly(8_000L, 18_000L);
+    }
+
+    @Test
+    void aDistantPeerIsTriedAWholeTimeoutBeforeItIsReported() {
+        watch();
+
+        assertThat(reportsMs).containsExactly(attemptsMs.getFirst() + TIMEOUT_MS);
     }
 
     @Test
@@ -39,7 +47,7 @@ class SecondConnectionsTest {
         accepts = false;
         watch();
 
-        assertThat(attemptsMs).containsExactly(10_000L, 12_000L, 14_000L, 16_000L, 18_000L, 20_000L);
+        assertThat(attemptsMs).containsExactly(8_000L, 10_000L, 12_000L, 14_000L, 16_000L, 18_000L, 20_000L);
     }
 
     @Test
@@ -68,7 +76,7 @@ class SecondConnectionsTest {
                 new Endpoint("INTERNAL", "PLAINTEXT", "peer", 9092),
                 new HeartbeatTimeouts(0, TIMEOUT_MS),
                 new FakeConnector(),
-                new IgnoredReports());
+                new RecordedSilence());
         if (hasDied) {
             respondAndDie(heartbeat);
         }
@@ -110,12 +118,14 @@ class SecondConnectionsTest {
         }
     }
 
-    private static final class IgnoredReports implements PeerHeartbeat.Listener {
+    private final class RecordedSilence implements PeerHeartbeat.Listener {
         @Override
         public void hangs(String evidence) {}
 
         @Override
-        public void silent() {}
+        public void silent() {
+            reportsMs.add(passedMs);
+        }
 
         @Override
         public void respondsAgain() {}

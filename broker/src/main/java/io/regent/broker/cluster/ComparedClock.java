@@ -41,6 +41,9 @@ final class ComparedClock implements ExpiryClock {
     private volatile boolean hasNoOtherClock;
     private volatile boolean isOverdue;
 
+    /** Whether the known time is that of a clock that disagreed, and can no longer be read. */
+    private volatile boolean isRemembered;
+
     private Supplier<CompletableFuture<Optional<Sample>>> samples;
     private long ticks;
     private long calmTick;
@@ -143,8 +146,15 @@ final class ComparedClock implements ExpiryClock {
                 : Optional.of("the clock of " + node + " is "
                         + roughly(Duration.ofMillis(skewMs).abs())
                         + (skewMs > 0 ? " ahead of" : " behind")
-                        + " " + owner + "'s, so records and offsets may be kept longer; synchronize both clocks, for"
-                        + " example with NTP");
+                        + " " + owner + "'s, so records and offsets may be kept longer; " + advice(node));
+    }
+
+    private String advice(String node) {
+        String synchronize = "synchronize both clocks, for example with NTP";
+        return isRemembered
+                ? synchronize + "; " + owner + " no longer tells its time, so restart " + node
+                        + " if its own clock is right"
+                : synchronize;
     }
 
     private static String roughly(Duration time) {
@@ -199,8 +209,9 @@ final class ComparedClock implements ExpiryClock {
     }
 
     private void adopt(Optional<Sample> sample, long sentMs) {
-        if (sample.isEmpty()
-                && now().filter(time -> time.skewMs(thread.timeOfDayMs()) != 0).isPresent()) {
+        isRemembered = sample.isEmpty()
+                && now().filter(time -> time.skewMs(thread.timeOfDayMs()) != 0).isPresent();
+        if (isRemembered) {
             // The own clock does not become right because the only broker that tells its time is restarting.
             return;
         }

@@ -172,6 +172,20 @@ class ComparedClockTest {
     }
 
     @Test
+    void theWarningAdvisesARestartOnlyWhileTheOtherClockIsGone() {
+        skewMs = ERROR_MS;
+        start();
+
+        response = () -> CompletableFuture.completedFuture(null);
+        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
+        assertThat(clock.warning("broker 1").orElseThrow()).contains("no longer tells its time", "restart broker 1");
+
+        response = this::atOnce;
+        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
+        assertThat(clock.warning("broker 1").orElseThrow()).doesNotContain("restart");
+    }
+
+    @Test
     void nothingExpiresBetweenTheArrivalOfASecondBrokerAndItsResponse() {
         ComparedClock first = new ComparedClock(new SteppedThread(), "another broker", 60);
         response = () -> CompletableFuture.completedFuture(null);

@@ -57,11 +57,13 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three brokers as processes, watched over HTTP while they work and while their controller is killed. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("thorough")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class WatchedClusterTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int BROKERS = 3;
@@ -83,6 +85,7 @@ class WatchedClusterTest {
     private static final List<BrokerProcess> BROKER_PROCESSES = new ArrayList<>();
 
     @BeforeAll
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     static void start() throws Exception {
         zooKeeper = new TestingServer(TestPorts.next(), true);
         for (int id = 1; id <= BROKERS; id++) {

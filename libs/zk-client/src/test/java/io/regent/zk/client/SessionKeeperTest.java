@@ -152,6 +152,8 @@ class SessionKeeperTest {
 
             String expected = old ? Code.UNIMPLEMENTED.toString() : "done";
             await().atMost(PATIENCE).until(() -> watchTree(events), expected::equals);
+            // The session's own first request may have found the old server, which is still closing that connection.
+            await().atMost(PATIENCE).until(() -> outcome(handle.sync(MINE)), "done"::equals);
             assertThat(outcome(watch(AddWatchMode.PERSISTENT, events))).isEqualTo("done");
             assertThat(handle.readAll(List.of(MINE, "/none")).get(10, TimeUnit.SECONDS))
                     .hasSize(2);

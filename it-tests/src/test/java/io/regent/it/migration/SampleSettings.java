@@ -1,5 +1,6 @@
 package io.regent.it.migration;
 
+import io.regent.it.fixtures.GroupOffsets;
 import io.regent.it.fixtures.ItCluster;
 import java.util.List;
 import java.util.Map;
@@ -22,13 +23,12 @@ final class SampleSettings {
     /** @param topic has at least two partitions */
     static void store(ItCluster cluster, String topic, String group) throws Exception {
         try (Admin admin = cluster.admin()) {
-            admin.alterConsumerGroupOffsets(
-                            group,
-                            Map.of(
-                                    new TopicPartition(topic, 0), new OffsetAndMetadata(17, "after lunch"),
-                                    new TopicPartition(topic, 1), new OffsetAndMetadata(4)))
-                    .all()
-                    .get();
+            GroupOffsets.commit(
+                    admin,
+                    group,
+                    Map.of(
+                            new TopicPartition(topic, 0), new OffsetAndMetadata(17, "after lunch"),
+                            new TopicPartition(topic, 1), new OffsetAndMetadata(4)));
             admin.alterClientQuotas(List.of(
                             quota("producer_byte_rate", Map.of(ClientQuotaEntity.USER, "CN=till, O=shop")),
                             quota("consumer_byte_rate", Map.of(ClientQuotaEntity.CLIENT_ID, "report")),

@@ -3,6 +3,7 @@ package io.regent.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.fixtures.AckedLoad;
+import io.regent.it.fixtures.GroupOffsets;
 import io.regent.it.fixtures.MixedCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.local.cluster.NodeName;
@@ -114,9 +115,7 @@ class LogDirectoryIT {
 
     private static void commit(long offset) throws Exception {
         try (Admin admin = cluster.nodes().admin()) {
-            admin.alterConsumerGroupOffsets(GROUP, Map.of(PARTITION, new OffsetAndMetadata(offset)))
-                    .all()
-                    .get();
+            GroupOffsets.commit(admin, GROUP, Map.of(PARTITION, new OffsetAndMetadata(offset)));
         }
     }
 

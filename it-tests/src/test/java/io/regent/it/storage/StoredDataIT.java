@@ -186,4 +186,18 @@ class StoredDataIT {
             files.verifyBackup(nodes);
         }
     }
+
+    @Test
+    void theOutagesListingsResumePointSavedOffsetsAndTombstoneCheckpointOfTheSixthReleaseAreUsed() throws Exception {
+        unpack("2238908c");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            StoredFormats formats = new StoredFormats(nodes);
+            formats.verifyOutages();
+            formats.verifyListings();
+            formats.startAtTheResumePoint();
+            new StoredTransactions(nodes).verify();
+            formats.verifySavedOffsets();
+            formats.verifyTombstones();
+        }
+    }
 }

@@ -114,6 +114,13 @@ final class StoredNodes implements AutoCloseable {
         brokers.remove(id).shutdown();
     }
 
+    void stopZooKeeperFor(Duration outage) throws Exception {
+        zooKeeper.stop();
+        // The time itself is the fault, so there is no condition to wait for.
+        Thread.sleep(outage);
+        zooKeeper.restart();
+    }
+
     /** The address of this listener of broker 1. */
     String address(String listener) {
         return brokers.get(1).listeners().stream()

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
@@ -69,6 +70,7 @@ class PromisedRoutesTest {
         cluster.terms = List.of(new PastTerm(1, 1, Map.of("elected", 5L)));
         cluster.operations = Optional.of(SampleOperations.state(true));
         cluster.zooKeeperUnreachableSinceMs = OptionalLong.of(1);
+        cluster.health = HealthReport.NONE.with(List.of("node 4 lacks a feature"), List.of("topics are on hold"));
         cluster.findings = List.of(
                 new Finding("code", Finding.Level.ERROR, "Message.", Optional.of("key"), List.of(2), "Remedy."));
         cluster.configure("orders", Map.of());

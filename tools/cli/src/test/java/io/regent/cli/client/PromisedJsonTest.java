@@ -213,6 +213,8 @@ class PromisedJsonTest {
         String options = " --json --zookeeper " + target;
         String files = backup + " " + listing + options;
         check("backup create", cluster.run("backup create --json --output " + backup));
+        // A change after the backup gives the list of changes an element.
+        check("quota set", clients.run("quota set -u bob --producer-byte-rate 1MB --execute --json"));
         check("backup check", cluster.run("backup check --json " + backup));
         check("backup begin", CommandCluster.runAsTyped("backup begin --execute " + backup + options));
         check("backup cancel", CommandCluster.runAsTyped("backup cancel" + options));

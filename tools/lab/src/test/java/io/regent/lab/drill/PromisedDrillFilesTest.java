@@ -3,7 +3,9 @@ package io.regent.lab.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.common.UnitOptions;
+import io.regent.lab.drill.fault.Means;
 import io.regent.lab.drill.fault.PowerCut;
+import io.regent.lab.drill.fault.RollingRestart;
 import io.regent.lab.drill.fault.Victim;
 import io.regent.testing.Tables;
 import java.net.URISyntaxException;
@@ -31,7 +33,8 @@ class PromisedDrillFilesTest {
                 "other-cluster",
                 "power-and-units",
                 "hosts-and-groups",
-                "past"
+                "past",
+                "restarts"
             })
     void aFileHasTheSameOptionsAndSteps(String name) throws URISyntaxException {
         Tables.Table table = Tables.of(getClass(), "drill-plans.txt").section(name);
@@ -82,7 +85,11 @@ class PromisedDrillFilesTest {
         String power = step.fault() instanceof PowerCut cut
                 ? ", victims " + cut.victims() + ", stagger " + cut.staggerMs() + " ms, damaged " + cut.damaged()
                 : "";
+        // The lines of releases that had no choice stand for the default.
+        String means = step.fault() instanceof RollingRestart restart && restart.means() != Means.election
+                ? ", by " + restart.means()
+                : "";
         return step.fault().name() + ", victim " + victim + ", rounds " + step.rounds() + ", pause " + step.pauseMs()
-                + " ms" + expected + power;
+                + " ms" + expected + power + means;
     }
 }

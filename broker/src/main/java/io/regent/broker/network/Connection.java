@@ -158,6 +158,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
     private volatile TrafficClass traffic = TrafficClass.CLIENTS;
     private volatile PeerKind peerKind = PeerKind.UNKNOWN;
+    private volatile PeerActivity activity = PeerActivity.IDLE;
+    private volatile long lastCompletedNs = openedNs;
     private volatile int queuedResponses;
     private volatile long lastReadNs = System.nanoTime();
     private volatile boolean peerClosed;
@@ -376,6 +378,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             login.brokerRecognized();
         }
         exchanges.add(new Exchange(this, dispatchers.of(traffic), memory, request, frame.retain(), body));
+        activity = exchanges.activity();
         memory.hold(frameBytes);
         // Restart the idle timer, because the request may have been read long ago and may get no response.
         idleTimeout.resetReadTimeout();
@@ -564,6 +567,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         return peerKind;
     }
 
+    /** Any thread may call this. */
+    PeerActivity activity() {
+        return activity;
+    }
+
+    /** When bytes last arrived or a request was last completed, whichever is later. Any thread may call this. */
+    long lastActiveNs() {
+        return lastCompletedNs - lastReadNs > 0 ? lastCompletedNs : lastReadNs;
+    }
+
     /** When bytes last arrived, on {@link System#nanoTime()}. Any thread may call this. */
     long lastReadNs() {
         return lastReadNs;
@@ -598,6 +611,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     /** Marks a request as completed and writes the responses that are ready. Must be called on the event loop. */
     void completed(Exchange exchange) {
         exchange.markCompleted();
+        lastCompletedNs = System.nanoTime();
         if (!closing) {
             if (exchange.disconnectReason() != null) {
                 refuseInput();
@@ -640,6 +654,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             closeAfterFlush();
             return;
         }
+        activity = exchanges.activity();
         queuedResponses = exchanges.completed();
         countTransfer();
         if ((wasFull && exchanges.acceptsNext()) || (unread != null && exchanges.isEmpty())) {
@@ -790,6 +805,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         countReadAhead();
         discardIncompleteRequest();
         exchanges.clear();
+        activity = PeerActivity.IDLE;
         responseWriter = null;
     }
 

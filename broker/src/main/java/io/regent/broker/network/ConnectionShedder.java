@@ -10,11 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,11 +28,15 @@ import org.slf4j.LoggerFactory;
  * the client that leaks. Only a first request tells them apart. So each further connection takes the place of the
  * idlest among the newest ones. Older connections and those of other nodes stay. The port stays open too, so no failure
  * detector sees the refusal that would prove a death.
+ *
+ * <p>A connection whose request is under way is spared, or its client would repeat a request that has taken effect. No
+ * time limits that, since a JoinGroup may wait for minutes. Instead, at most half of the newest connections are spared,
+ * so that leaked ones with endless requests can neither take the logs' descriptors nor keep nodes and commands out.
  */
 final class ConnectionShedder {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionShedder.class);
 
-    /** How many of the newest connections may be closed for a further one. */
+    /** How many of the newest connections may be closed for a further one. As many again may be spared. */
     private static final int NEWEST = 64;
 
     /** A connection keeps its descriptor until its own thread has closed it, so accepting must not run far ahead. */
@@ -41,10 +48,21 @@ final class ConnectionShedder {
     private static final int WARN_FROM_PERCENT = 80;
     private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
-    /** An open connection. After {@code close} has taken effect, {@link #remove} must be called. */
-    record Peer(InetAddress address, long openedNs, Supplier<PeerKind> kind, LongSupplier lastReadNs, Runnable close) {
+    /**
+     * An open connection. After {@code close} has taken effect, {@link #remove} must be called.
+     *
+     * @param thread the only thread on which the activity changes
+     */
+    record Peer(
+            InetAddress address,
+            long openedNs,
+            Supplier<PeerKind> kind,
+            Supplier<PeerActivity> activity,
+            LongSupplier lastActiveNs,
+            Executor thread,
+            Runnable close) {
         long idleNs(long nowNs) {
-            return nowNs - lastReadNs.getAsLong() - kind.get().graceNs;
+            return nowNs - lastActiveNs.getAsLong() - kind.get().graceNs;
         }
 
         boolean mayBeLoggingIn(long nowNs) {
@@ -108,19 +126,61 @@ final class ConnectionShedder {
         allowed = applies ? budget.allowed(open.size() + closing.size(), nowNs) : Integer.MAX_VALUE;
         while (open.size() + wanted > allowed) {
             logLimit(nowNs);
-            Optional<Peer> idlest = open.reversed().stream()
-                    .limit(open.size() / 2)
-                    .filter(peer -> peer.kind().get() != PeerKind.NODE)
-                    .limit(NEWEST)
-                    .max(Comparator.comparingLong(peer -> peer.idleNs(nowNs)));
-            if (idlest.isEmpty() || idlest.get().mayBeLoggingIn(nowNs)) {
+            if (!shedOne(nowNs)) {
                 return false;
             }
-            open.remove(idlest.get());
-            closing.add(idlest.get());
-            idlest.get().close().run();
         }
         return true;
+    }
+
+    @GuardedBy("this")
+    private boolean shedOne(long nowNs) {
+        List<Peer> newest = open.reversed().stream()
+                .limit(open.size() / 2)
+                .filter(peer -> peer.kind().get() != PeerKind.NODE)
+                .limit(2L * NEWEST)
+                .toList();
+        int maxSpared = newest.size() / 2;
+        Set<Peer> spared = Stream.of(PeerActivity.WAITING, PeerActivity.FETCHING)
+                .flatMap(activity ->
+                        newest.stream().filter(peer -> peer.activity().get() == activity))
+                .limit(maxSpared)
+                .collect(Collectors.toSet());
+        Optional<Peer> idlest = newest.stream()
+                .filter(peer -> !spared.contains(peer))
+                .limit(NEWEST)
+                .max(Comparator.comparingLong(peer -> peer.idleNs(nowNs)));
+        if (idlest.isEmpty() || idlest.get().mayBeLoggingIn(nowNs)) {
+            return false;
+        }
+        close(idlest.get(), spared.size() < maxSpared);
+        return true;
+    }
+
+    /** The connection's own thread has the last word, because a request may arrive until that thread closes it. */
+    @GuardedBy("this")
+    private void close(Peer peer, boolean maySpare) {
+        open.remove(peer);
+        closing.add(peer);
+        try {
+            peer.thread().execute(() -> {
+                if (maySpare && peer.activity().get() != PeerActivity.IDLE) {
+                    keep(peer);
+                } else {
+                    peer.close().run();
+                }
+            });
+        } catch (RejectedExecutionException listenerClosed) {
+            // A thread that ends closes all its connections.
+            closing.remove(peer);
+        }
+    }
+
+    /** The next new connection, or the next {@link #trim}, closes another connection instead. */
+    private synchronized void keep(Peer peer) {
+        if (closing.remove(peer)) {
+            open.add(peer);
+        }
     }
 
     @GuardedBy("this")

@@ -59,6 +59,15 @@ final class ExchangeQueue {
         return head != null && head.isCompleted() ? head : null;
     }
 
+    /** The oldest request decides, because no other response can be written before its own. */
+    PeerActivity activity() {
+        Exchange head = exchanges.peekFirst();
+        if (head == null || head.isCompleted()) {
+            return PeerActivity.IDLE;
+        }
+        return head.apiKey() == ApiKeys.FETCH ? PeerActivity.FETCHING : PeerActivity.WAITING;
+    }
+
     int completed() {
         int completed = 0;
         for (Exchange exchange : exchanges) {

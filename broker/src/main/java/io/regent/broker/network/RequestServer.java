@@ -83,17 +83,24 @@ public final class RequestServer implements AutoCloseable {
     }
 
     RequestServer(NetworkSettings settings, SocketTransport transport) {
-        this(settings, transport, new SlowTransfers(Runtime.getRuntime().maxMemory() / TRANSFERS_SHARE_OF_HEAP));
+        this(
+                settings,
+                transport,
+                new SlowTransfers(Runtime.getRuntime().maxMemory() / TRANSFERS_SHARE_OF_HEAP),
+                DescriptorBudget.ofProcess());
     }
 
-    RequestServer(NetworkSettings settings, SocketTransport transport, SlowTransfers transfers) {
+    RequestServer(
+            NetworkSettings settings,
+            SocketTransport transport,
+            SlowTransfers transfers,
+            DescriptorBudget descriptors) {
         this.settings = settings;
         this.transport = transport;
         this.transfers = transfers;
         this.quotas = new ConnectionQuotas(settings);
         this.shedder = new ConnectionShedder(
-                DescriptorBudget.ofProcess(),
-                () -> this.settings.connectionLimits().maxConnections());
+                descriptors, () -> this.settings.connectionLimits().maxConnections());
         this.allocator = allocator(settings.numNetworkThreads());
     }
 
@@ -366,8 +373,15 @@ public final class RequestServer implements AutoCloseable {
         parts.threads().register(channel);
         connections.add(channel, listener.name(), connection);
         var counted = new ConnectionShedder.Peer(
-                peer, connection.openedNs(), connection::peerKind, connection::lastReadNs, () -> {
-                    var unusedClose = channel.close();
+                peer,
+                connection.openedNs(),
+                connection::peerKind,
+                connection::activity,
+                connection::lastActiveNs,
+                channel.eventLoop(),
+                () -> {
+                    // A response of this turn of the event loop may not be flushed yet.
+                    var unusedClose = channel.flush().close();
                 });
         shedder.add(counted);
         var unused = channel.closeFuture().addListener(closed -> {

@@ -4,14 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ConnectionShedderTest {
     private static final long LATER_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final List<Integer> closed = new ArrayList<>();
+    private final Map<Integer, PeerActivity> activities = new HashMap<>();
+    private Executor thread = Runnable::run;
     private int opened;
     private int files = 200;
     private int maxConnections = Integer.MAX_VALUE;
@@ -23,8 +30,21 @@ class ConnectionShedderTest {
             int number = opened;
             assertThat(shedder.makeRoom(0)).isTrue();
             shedder.add(new ConnectionShedder.Peer(
-                    InetAddress.getLoopbackAddress(), 0, () -> kind, () -> number, () -> closed.add(number)));
+                    InetAddress.getLoopbackAddress(),
+                    0,
+                    () -> kind,
+                    () -> activities.getOrDefault(number, PeerActivity.IDLE),
+                    () -> number,
+                    thread,
+                    () -> closed.add(number)));
             opened++;
+        }
+    }
+
+    private void connectApplications(int count, PeerActivity activity) {
+        for (int i = 0; i < count; i++) {
+            activities.put(opened, activity);
+            connect(1, PeerKind.APPLICATION);
         }
     }
 
@@ -66,5 +86,58 @@ class ConnectionShedderTest {
         maxConnections = 700;
         connect(700, PeerKind.APPLICATION);
         assertThat(closed).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WAITING", "FETCHING"})
+    void aRequestThatIsUnderWayIsSparedHoweverLongItTakes(PeerActivity activity) {
+        connect(536, PeerKind.APPLICATION);
+        connectApplications(64, activity);
+        assertThat(shedder.makeRoom(TimeUnit.HOURS.toNanos(1))).isTrue();
+        assertThat(closed).containsExactly(472);
+    }
+
+    @Test
+    void aRequestIsNotClosedInPlaceOfConnectionsThatMayBeLoggingIn() {
+        connect(599, PeerKind.UNKNOWN);
+        connectApplications(1, PeerActivity.WAITING);
+        assertThat(shedder.makeRoom(0)).isFalse();
+        assertThat(closed).isEmpty();
+    }
+
+    @Test
+    void aRequestThatArrivesJustBeforeTheCloseIsSparedAndAnotherConnectionIsClosed() {
+        List<Runnable> tasks = new ArrayList<>();
+        thread = tasks::add;
+        connect(601, PeerKind.APPLICATION);
+        activities.put(536, PeerActivity.WAITING);
+        tasks.removeFirst().run();
+        assertThat(closed).isEmpty();
+
+        shedder.trim(LATER_NS);
+        tasks.forEach(Runnable::run);
+        assertThat(closed).containsExactly(537);
+    }
+
+    @Test
+    void leakedLongPollsGiveWayToAnOlderRequestOfAnotherKind() {
+        connectApplications(472, PeerActivity.FETCHING);
+        connectApplications(1, PeerActivity.WAITING);
+        connectApplications(128, PeerActivity.FETCHING);
+        assertThat(closed).containsExactly(473);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WAITING", "FETCHING"})
+    void endlessRequestsKeepOutNeitherNewConnectionsNorGrowingLogs(PeerActivity activity) {
+        connectApplications(600, activity);
+        connect(1, PeerKind.COMMAND);
+        connect(1, PeerKind.APPLICATION);
+        connect(2, PeerKind.UNKNOWN);
+        assertThat(closed).hasSize(4);
+
+        files += 100;
+        shedder.trim(LATER_NS);
+        assertThat(closed).hasSize(4 + 75).allMatch(number -> number < 600);
     }
 }

@@ -96,8 +96,8 @@ class SlowTransfersTest {
                         100, new ListGroupsResponseData.ListedGroup().setGroupId("g".repeat(30_000))));
         ListenerName listener = new ListenerName("PLAINTEXT");
         List<TestClient> deaf = new ArrayList<>();
-        try (RequestServer server =
-                new RequestServer(TestServer.config(Map.of()), SocketTransport.preferred(), transfers)) {
+        try (RequestServer server = new RequestServer(
+                TestServer.config(Map.of()), SocketTransport.preferred(), transfers, DescriptorBudget.ofProcess())) {
             server.bind();
             server.serve(request -> request.reply(new ListGroupsResponse(large)));
             for (int i = 0; i < 8; i++) {

@@ -23,7 +23,16 @@ public final class TestServer implements AutoCloseable {
     }
 
     TestServer(SocketTransport transport, RequestHandler handler, Map<String, String> overrides, TrafficLimits limits) {
-        server = new RequestServer(config(overrides), transport, transfers);
+        this(transport, handler, overrides, limits, DescriptorBudget.ofProcess());
+    }
+
+    TestServer(
+            SocketTransport transport,
+            RequestHandler handler,
+            Map<String, String> overrides,
+            TrafficLimits limits,
+            DescriptorBudget descriptors) {
+        server = new RequestServer(config(overrides), transport, transfers, descriptors);
         server.limitTraffic(limits);
         server.bind();
         server.serve(handler);

@@ -17,10 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -93,7 +91,7 @@ class LeakedConnectionsIT {
                     .until(() -> cluster.linesWith("127.0.0.1 holds the most connections")
                                     .size()
                             >= 3);
-            createDespiteClosedConnections(new NewTopic("created", 20, (short) 3));
+            cluster.create(new NewTopic("created", 20, (short) 3));
             load.awaitMore(100);
             assertThat(cluster.controller().epoch()).isEqualTo(before.epoch());
 
@@ -110,19 +108,6 @@ class LeakedConnectionsIT {
             assertThat(load.failures()).isZero();
         }
         assertThat(cluster.linesWith("Too many open files")).isEmpty();
-    }
-
-    /**
-     * A broker at its limit may close a new client's connection before the response. The client then repeats a request
-     * that has already taken effect.
-     */
-    private void createDespiteClosedConnections(NewTopic topic) throws Exception {
-        try {
-            cluster.create(topic);
-        } catch (ExecutionException e) {
-            assertThat(e).hasCauseInstanceOf(TopicExistsException.class);
-            cluster.awaitIsr(topic.name(), topic.replicationFactor());
-        }
     }
 
     private void leak(int port, int connections) throws IOException {

@@ -73,7 +73,7 @@
               <skip>${skipITs}</skip>
               <target>
                 <concat>
-                  <header filtering="false">The ten slowest test classes of this run:${line.separator}</header>
+                  <header filtering="false">The ten test classes with the most processor time:${line.separator}</header>
                   <fileset file="${test.times}" erroronmissingdir="false"/>
                   <filterchain>
                     <sortfilter reverse="true"/>

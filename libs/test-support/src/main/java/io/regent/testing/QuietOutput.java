@@ -10,12 +10,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestExecutionResult.Status;
 import org.junit.platform.engine.support.descriptor.ClassSource;
@@ -29,8 +29,8 @@ import org.junit.platform.launcher.TestIdentifier;
  * <p>Works where {@value #DIRECTORY} names the directory for those files, as it does in a build by Maven. Elsewhere, as
  * in an IDE or under {@code bin/test}, everything is printed as it comes.
  *
- * <p>The time of each class is appended to the file that {@value #TIMES} names, and the reason for each skipped test to
- * the file that {@value #SKIPPED} names. The build ends with a summary of both.
+ * <p>The {@link ProcessorTime} of each class is appended to the file that {@value #TIMES} names, and the reason for
+ * each skipped test to the file that {@value #SKIPPED} names. The build ends with a summary of both.
  */
 public final class QuietOutput implements TestExecutionListener {
 
@@ -51,6 +51,7 @@ public final class QuietOutput implements TestExecutionListener {
     private Path file;
     private String name;
     private long startNanos;
+    private ProcessorTime startTime;
     private int run;
     private int skipped;
     private int failed;
@@ -68,6 +69,7 @@ public final class QuietOutput implements TestExecutionListener {
             return;
         }
         startNanos = System.nanoTime();
+        startTime = ProcessorTime.now();
         run = 0;
         skipped = 0;
         failed = 0;
@@ -126,18 +128,32 @@ public final class QuietOutput implements TestExecutionListener {
         if (run + skipped + failed == 0) {
             return;
         }
-        double seconds = (System.nanoTime() - startNanos) / (double) TimeUnit.SECONDS.toNanos(1);
+        String times = times(ProcessorTime.now().since(startTime), Duration.ofNanos(System.nanoTime() - startNanos));
         // In one piece: printf writes field by field, and a server that is still stopping would log in between.
         System.out.print(String.format(
-                "%s %6.1f s %4d tests%s  %s%n",
-                failed > 0 ? "FAILED" : "ok    ", seconds, run, skipped > 0 ? ", " + skipped + " skipped" : "", name));
+                "%s %s %4d tests%s  %s%n",
+                failed > 0 ? "FAILED" : "ok    ", times, run, skipped > 0 ? ", " + skipped + " skipped" : "", name));
         skipReasons.forEach(reason -> System.out.println("       skipped: " + reason));
         if (failed > 0) {
             printKept();
         }
-        // The number has a fixed width, so that sorting the lines as text sorts them by time.
-        pathIn(TIMES).ifPresent(times -> append(times, String.format(Locale.ROOT, "%7.1f s  %s", seconds, name)));
+        pathIn(TIMES).ifPresent(list -> append(list, times + "  " + name));
         pathIn(SKIPPED).ifPresent(list -> skipReasons.forEach(reason -> append(list, name + ": " + reason)));
+    }
+
+    /** The first number has a fixed width, so that sorting such lines as text sorts them by processor time. */
+    private static String times(ProcessorTime used, Duration elapsed) {
+        return String.format(
+                Locale.ROOT,
+                "%6.1f s CPU (%5.1f own, %6.1f children) in %5.1f s",
+                seconds(used.total()),
+                seconds(used.own()),
+                seconds(used.children()),
+                seconds(elapsed));
+    }
+
+    private static double seconds(Duration duration) {
+        return duration.toMillis() / 1_000.0;
     }
 
     private static void append(Path list, String line) {

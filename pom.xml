@@ -99,8 +99,9 @@
     <!-- Most tests end before the optimizing compiler would pay. The broker's tests of concurrent code also run with it. -->
     <test.jvm.tuning>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.tuning>
     <!-- How many JVMs run the tests of a module side by side. Each loads and compiles the same classes, so at the first level only
-         the large modules have two. Thorough tests mostly wait, and get more. -->
+         the large modules have two. Thorough tests mostly wait, so a module that has many of them gets more. -->
     <first.level.forks>1</first.level.forks>
+    <thorough.forks>1</thorough.forks>
     <test.forks>${first.level.forks}</test.forks>
     <!-- The same for the tests with processes, whose clusters mostly start or wait for a timeout. -->
     <it.forks>3</it.forks>
@@ -654,7 +655,7 @@
       <id>thorough</id>
       <properties>
         <test.level>thorough &amp; !long</test.level>
-        <test.forks>4</test.forks>
+        <test.forks>${thorough.forks}</test.forks>
         <production.compiler.phase>test</production.compiler.phase>
         <test.archive>true</test.archive>
       </properties>
@@ -805,11 +806,11 @@
             <version>3.11.0</version>
             <configuration>
               <java>
+                <!-- This formatter also sorts the imports, and removes unused ones. -->
                 <palantirJavaFormat>
                   <version>${palantir.version}</version>
                   <formatJavadoc>true</formatJavadoc>
                 </palantirJavaFormat>
-                <removeUnusedImports/>
               </java>
             </configuration>
             <executions>

@@ -12,6 +12,7 @@
 
   <properties>
     <first.level.forks>2</first.level.forks>
+    <thorough.forks>4</thorough.forks>
   </properties>
 
   <dependencies>

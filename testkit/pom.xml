@@ -10,6 +10,10 @@
   <name>Regent :: testkit</name>
   <description>A cluster for tests of any project</description>
 
+  <properties>
+    <thorough.forks>2</thorough.forks>
+  </properties>
+
   <!-- A project that uses the testkit gets slf4j-api only. The brokers' libraries are inside the jar. -->
   <dependencies>
     <dependency>

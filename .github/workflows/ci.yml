@@ -26,7 +26,10 @@ jobs:
       options: --privileged --init
     steps:
       - run: apt-get update -qq && apt-get install -y -qq git ca-certificates procps
+      # FrozenReleaseTest compares the product with that of the last release.
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
       # The workspace belongs to the runner's user, and the steps run as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/cache@v4

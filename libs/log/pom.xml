@@ -11,6 +11,10 @@
   <name>Regent :: log</name>
   <description>The logs of partitions, their directories and the cleaner</description>
 
+  <properties>
+    <thorough.forks>2</thorough.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

@@ -11,6 +11,10 @@
   <name>Regent :: zk-client</name>
   <description>ZooKeeper as Regent uses it: sessions, watches, security and shared values</description>
 
+  <properties>
+    <thorough.forks>2</thorough.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

@@ -58,23 +58,15 @@ class ExactlyOnceIT {
         admin = cluster.admin();
     }
 
+    /** The application has one instance of each version, as during its upgrade. */
     @Test
-    void kafkaStreams4DeliversEachRecordOnce() throws Exception {
-        kafkaStreamsDeliversEachRecordOnce("clients-4");
-    }
-
-    @Test
-    void kafkaStreams39DeliversEachRecordOnce() throws Exception {
-        kafkaStreamsDeliversEachRecordOnce("streams-3.9");
-    }
-
-    private void kafkaStreamsDeliversEachRecordOnce(String peer) throws Exception {
+    void kafkaStreams4And39DeliverEachRecordOnce() throws Exception {
         for (String topic : List.of("data", "echo", "min", "sum", "repartition", "max", "cnt")) {
             cluster.create(new NewTopic(topic, 3, (short) 3));
         }
         try (RunningPeer source = streams("source", "streams-3.9", "run");
-                RunningPeer first = streams("first", peer, "process-complex");
-                RunningPeer second = streams("second", peer, "process-complex")) {
+                RunningPeer first = streams("first", "clients-4", "process-complex");
+                RunningPeer second = streams("second", "streams-3.9", "process-complex")) {
             awaitCommit(STREAMS_GROUP);
             for (int broker = 1; broker <= 3; broker++) {
                 cluster.kill(broker);

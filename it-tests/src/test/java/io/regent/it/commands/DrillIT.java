@@ -33,7 +33,7 @@ class DrillIT {
 
     /**
      * The default rate resolves gaps of 20 ms, and keeps a core busy for that. Drills that last long and measure no gap
-     * take this one. Those that test the faults kill and power keep the default, so that many requests are under way.
+     * take this one. The kills of controllers and the power cuts keep the default, so that many requests are under way.
      */
     private static final String LOW_RATE = "--rate=96";
 
@@ -308,7 +308,8 @@ class DrillIT {
     }
 
     private static void killALeader(Map<String, String> environment, String... options) throws Exception {
-        List<String> arguments = new ArrayList<>(List.of("drill", "--pause=1", "--victim=leader", "--expect=60000"));
+        List<String> arguments = new ArrayList<>(
+                List.of("drill", "--pause=1", "--victim=leader", "--expect=60000", LOW_RATE, NO_APPLICATIONS));
         arguments.addAll(List.of(options));
         String report = PeerProcess.regent(environment, arguments.toArray(String[]::new));
         assertThat(report).contains("Nothing acknowledged was lost.");

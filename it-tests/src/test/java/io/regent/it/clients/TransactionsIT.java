@@ -86,7 +86,8 @@ class TransactionsIT {
         // Broker 3 stays the controller. A Kafka coordinator that becomes the controller as it starts may load its
         // transactions before it has metadata, and then drops their markers.
         MixedLauncher launcher = new MixedLauncher().kafka("kafka-3.9", 1, 2, 3);
-        try (MixedCluster cluster = MixedCluster.startWithController(3, 3, launcher, settings)) {
+        try (MixedCluster cluster =
+                MixedCluster.startWithController(3, 3, launcher, settings, MixedCluster.withShortSessions(2))) {
             ItCluster nodes = cluster.nodes();
             nodes.create(ItCluster.placed("__transaction_state", List.of(List.of(1)))
                     .configs(Map.of("cleanup.policy", "compact")));

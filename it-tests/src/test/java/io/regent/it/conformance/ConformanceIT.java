@@ -6,6 +6,7 @@ import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.Settings;
+import io.regent.it.host.ColdJvms;
 import io.regent.local.cluster.NodeName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("thorough")
+@ColdJvms
 class ConformanceIT {
     private static final List<String> SCRIPTS =
             List.of("cluster", "unsecured", "produce", "fetch", "topics", "configs", "groups", "transactions");

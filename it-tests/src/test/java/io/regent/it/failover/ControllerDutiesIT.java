@@ -7,6 +7,7 @@ import io.regent.admin.connect.ActiveController;
 import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
+import io.regent.it.host.ColdJvms;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerZnode;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * Shows with processes what Regent exists for: the race for {@code /controller}, a failover and a reassignment. These
  * are the only tests that start brokers in a plain {@code mvn verify}.
  */
+@ColdJvms
 class ControllerDutiesIT {
     private static final List<Integer> BROKERS = List.of(1, 2, 3);
 

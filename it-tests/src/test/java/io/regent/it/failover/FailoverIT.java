@@ -6,6 +6,7 @@ import io.regent.admin.connect.ActiveController;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
+import io.regent.it.host.ColdJvms;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.process.ProcessState;
 import io.regent.local.process.Signal;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * Kills, pauses and outages under acks=all load: no acknowledged record is lost, and the cluster recovers by itself.
  */
 @Tag("thorough")
+@ColdJvms
 class FailoverIT {
 
     private static final String OFFSETS = "__consumer_offsets";

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.it.host.ColdJvms;
 import io.regent.lab.node.KafkaLauncher;
 import io.regent.local.process.ProcessTable;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 @Tag("alone")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@ColdJvms
 class HeartbeatCostIT {
     private static final int FEW = 3;
     private static final int KILLS = Integer.getInteger("kills", 3);

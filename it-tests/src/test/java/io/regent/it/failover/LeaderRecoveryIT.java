@@ -28,8 +28,8 @@ class LeaderRecoveryIT {
 
     @Test
     void aRegentControllerBesideKafkasBrokersThatIsBackAtOnceWithoutItsTailLosesNothing() throws Exception {
-        try (MixedCluster cluster = MixedCluster.startWithController(
-                1, 3, new MixedLauncher().kafka("kafka-3.9", 2, 3), Map.of("zookeeper.session.timeout.ms", "18000"))) {
+        try (MixedCluster cluster =
+                MixedCluster.startWithController(1, 3, new MixedLauncher().kafka("kafka-3.9", 2, 3), Map.of())) {
             new FailureSequences(cluster.nodes(), TWO_IN_SYNC)
                     .leaderReturnsAtOnceWithoutItsTail()
                     .assertHealsWithoutLoss();
@@ -73,7 +73,7 @@ class LeaderRecoveryIT {
             topic.write(RECORDS);
             // The controller is paused first, so that it handles neither death.
             cluster.signal(brokers.getFirst(), Signal.STOP);
-            brokers.reversed().forEach(cluster::kill);
+            brokers.reversed().forEach(cluster::imitateCrash);
             Utils.delete(cluster.local()
                     .files()
                     .logDir(NodeName.broker(brokers.getFirst()), 1)
@@ -102,7 +102,7 @@ class LeaderRecoveryIT {
         topic.write(RECORDS);
         cluster.shutDown(whole);
         topic.awaitIsrSize(1);
-        cluster.kill(last);
+        cluster.imitateCrash(last);
         cluster.cutUnflushedTails(last);
         cluster.startSupervised(behind, whole);
         cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader());
@@ -120,7 +120,7 @@ class LeaderRecoveryIT {
             List<Integer> brokers = cluster.controllerFirst();
             NumberedTopic topic = new NumberedTopic(cluster, brokers, size == 1 ? Map.of() : TWO_IN_SYNC);
             topic.write(RECORDS);
-            brokers.forEach(cluster::kill);
+            brokers.forEach(cluster::imitateCrash);
             brokers.forEach(cluster::cutUnflushedTails);
             cluster.restore();
 

@@ -36,7 +36,8 @@ class MisconfiguredBrokerIT {
 
     @BeforeEach
     void startCluster() throws Exception {
-        mixed = MixedCluster.startWithController(CONTROLLER, 3, new MixedLauncher(), Map.of());
+        mixed = MixedCluster.startWithController(
+                CONTROLLER, 3, new MixedLauncher(), Map.of(), MixedCluster.withShortSessions(CONTROLLER));
         cluster = mixed.nodes();
     }
 

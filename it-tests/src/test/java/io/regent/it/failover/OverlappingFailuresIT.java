@@ -74,7 +74,7 @@ class OverlappingFailuresIT {
                     .as("the response for records that only the leader has")
                     .isEqualTo(Errors.REQUEST_TIMED_OUT);
         }
-        cluster.kill(leader);
+        cluster.imitateCrash(leader);
         truncate(damaged.segment(leader, 0), flushedBytes);
         cluster.signal(follower, Signal.CONT);
         batches.forEach((topic, batch) -> topic.sendUntilAcknowledged(follower, batch));
@@ -97,7 +97,7 @@ class OverlappingFailuresIT {
         expired.awaitIsrSize(2);
         deleted.awaitIsrSize(2);
         for (int broker : List.of(leader, controller)) {
-            cluster.kill(broker);
+            cluster.imitateCrash(broker);
             truncate(expired.segment(broker, DELETED_RECORDS), 0);
             truncate(deleted.segment(broker, 0), flushedBytes);
         }
@@ -163,7 +163,7 @@ class OverlappingFailuresIT {
         cluster.electPreferredLeaders(topic.name());
         cluster.awaitIsr(topic.name(), 2);
 
-        cluster.kill(follower);
+        cluster.imitateCrash(follower);
         Files.move(disk, disk.resolveSibling("failed"));
         Files.createFile(disk);
         cluster.awaitEndOfSession(follower);

@@ -67,12 +67,12 @@ class ReturningReplicasIT {
     void aFollowerWithAnEmptyDiskDoesNotLeadHoweverLongTheLeaderIsAway() throws Exception {
         List<NumberedTopic> topics =
                 List.of(written(List.of(leader, follower), TWO_IN_SYNC), written(List.of(leader, follower), Map.of()));
-        cluster.kill(follower);
+        cluster.imitateCrash(follower);
         // The sessions of two quick deaths end in any order, and as in Kafka the last one stays in the ISR.
         cluster.awaitEndOfSession(follower);
         Utils.delete(
                 cluster.local().files().logDir(NodeName.broker(follower), 1).toFile());
-        cluster.kill(leader);
+        cluster.imitateCrash(leader);
         cluster.startSupervised(follower);
 
         topics.forEach(topic -> cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader()));
@@ -113,7 +113,7 @@ class ReturningReplicasIT {
         try {
             cluster.startBroker(follower);
             cluster.awaitVerdict(follower, true);
-            cluster.kill(leader);
+            cluster.imitateCrash(leader);
             // A witness that is back within its session would withdraw its report, and so end the verdict.
             cluster.awaitEndOfSession(leader);
             cluster.startSupervised(leader);
@@ -121,7 +121,7 @@ class ReturningReplicasIT {
             assertThat(topic.awaitLeader()).isEqualTo(leader);
             topic.write(1, "1");
         } finally {
-            cluster.kill(follower);
+            cluster.imitateCrash(follower);
             advertise(follower, cluster.portOf(follower));
         }
         cluster.startSupervised(follower);

@@ -1,6 +1,7 @@
 package io.regent.it.migration;
 
 import io.regent.admin.connect.ClientSettings;
+import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.it.fixtures.Settings;
@@ -28,7 +29,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 
 /**
- * The move of a cluster to Kafka 4 by {@code regent migrate}, with a process for each command.
+ * The move of a cluster to Kafka 4 by {@code regent migrate}, whose commands get a process of their own only if they
+ * need JVM options.
  *
  * <p>One thread. {@link #close} kills the dedicated controllers.
  */
@@ -106,6 +108,10 @@ final class OneStop implements AutoCloseable {
     }
 
     List<String> applyCommand(int node) {
+        return PeerProcess.regentCommand(jvmOptions, applyWords(node).toArray(String[]::new));
+    }
+
+    private List<String> applyWords(int node) {
         return command(
                 "apply",
                 node,
@@ -117,12 +123,12 @@ final class OneStop implements AutoCloseable {
     }
 
     PeerProcess.Result apply(int node) throws Exception {
-        return run(applyCommand(node));
+        return run(applyWords(node));
     }
 
     /** Lets Kafka try the new properties first, which takes another JVM. */
     PeerProcess.Result applyWithTrial(int node) throws Exception {
-        List<String> command = new ArrayList<>(applyCommand(node));
+        List<String> command = new ArrayList<>(applyWords(node));
         command.add("--kafka-home=" + PeerProcess.libraries(kafka));
         return run(command);
     }
@@ -133,14 +139,15 @@ final class OneStop implements AutoCloseable {
 
     PeerProcess.Result verify() throws Exception {
         Path client = Settings.write(directory.resolve("client.properties"), cluster.clientSettings());
-        return run(PeerProcess.regentCommand(
+        return run(
                 List.of(),
-                "migrate",
-                "verify",
-                "--export=" + exportFile(),
-                "--bootstrap-server=" + cluster.bootstrap(),
-                "--command-config=" + client,
-                "--timeout=" + START_TIMEOUT.toSeconds() + "s"));
+                List.of(
+                        "migrate",
+                        "verify",
+                        "--export=" + exportFile(),
+                        "--bootstrap-server=" + cluster.bootstrap(),
+                        "--command-config=" + client,
+                        "--timeout=" + START_TIMEOUT.toSeconds() + "s"));
     }
 
     private List<String> command(String step, int node, String... options) {
@@ -150,13 +157,19 @@ final class OneStop implements AutoCloseable {
             words.addAll(List.of("--controller=" + node, "--metadata-dir=" + directory.resolve("controller-" + node)));
         }
         words.addAll(List.of(options));
-        return PeerProcess.regentCommand(jvmOptions, words.toArray(String[]::new));
+        return words;
     }
 
-    private static PeerProcess.Result run(List<String> command) throws Exception {
-        PeerProcess.Result result = PeerProcess.run(command, "");
-        System.out.println(
-                "--- " + command.subList(command.indexOf("migrate"), command.size()) + "\n" + result.output());
+    private PeerProcess.Result run(List<String> words) throws Exception {
+        return run(jvmOptions, words);
+    }
+
+    private static PeerProcess.Result run(List<String> jvm, List<String> words) throws Exception {
+        String[] arguments = words.toArray(String[]::new);
+        PeerProcess.Result result = jvm.isEmpty()
+                ? Commands.run(arguments)
+                : PeerProcess.run(PeerProcess.regentCommand(jvm, arguments), "");
+        System.out.println("--- " + words + "\n" + result.output());
         return result;
     }
 

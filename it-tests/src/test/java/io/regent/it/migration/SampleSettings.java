@@ -1,6 +1,5 @@
 package io.regent.it.migration;
 
-import io.regent.it.fixtures.GroupOffsets;
 import io.regent.it.fixtures.ItCluster;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +22,13 @@ final class SampleSettings {
     /** @param topic has at least two partitions */
     static void store(ItCluster cluster, String topic, String group) throws Exception {
         try (Admin admin = cluster.admin()) {
-            GroupOffsets.commit(
-                    admin,
-                    group,
-                    Map.of(
-                            new TopicPartition(topic, 0), new OffsetAndMetadata(17, "after lunch"),
-                            new TopicPartition(topic, 1), new OffsetAndMetadata(4)));
+            admin.alterConsumerGroupOffsets(
+                            group,
+                            Map.of(
+                                    new TopicPartition(topic, 0), new OffsetAndMetadata(17, "after lunch"),
+                                    new TopicPartition(topic, 1), new OffsetAndMetadata(4)))
+                    .all()
+                    .get();
             admin.alterClientQuotas(List.of(
                             quota("producer_byte_rate", Map.of(ClientQuotaEntity.USER, "CN=till, O=shop")),
                             quota("consumer_byte_rate", Map.of(ClientQuotaEntity.CLIENT_ID, "report")),

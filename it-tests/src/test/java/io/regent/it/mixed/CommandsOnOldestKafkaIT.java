@@ -62,6 +62,7 @@ class CommandsOnOldestKafkaIT {
         mixed = MixedCluster.startWithController(1, 2, launcher, settings, nodes -> {
             for (int broker : BROKERS) {
                 nodes.configure(broker, listeners(nodes.portOf(broker)));
+                nodes.shortenSessions(broker);
             }
             nodes.startZooKeeper();
         });

@@ -29,7 +29,12 @@ class KafkaControllerIT {
 
     @BeforeAll
     static void startCluster() throws Exception {
-        cluster = MixedCluster.startWithController(KAFKA, 3, new MixedLauncher().kafka("kafka-3.9", KAFKA), Map.of());
+        cluster = MixedCluster.startWithController(
+                KAFKA,
+                3,
+                new MixedLauncher().kafka("kafka-3.9", KAFKA),
+                Map.of(),
+                MixedCluster.withShortSessions(KAFKA, OTHER_REGENT));
     }
 
     @Test

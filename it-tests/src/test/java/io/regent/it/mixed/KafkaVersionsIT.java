@@ -140,6 +140,7 @@ class KafkaVersionsIT {
     private void startKafka(MixedLauncher launcher, BiFunction<ItCluster, Integer, List<String>> settings)
             throws Exception {
         cluster = MixedCluster.startWithController(KAFKA, BROKERS.size(), launcher, SETTINGS, nodes -> {
+            nodes.shortenSessions(OTHER_KAFKA);
             for (int broker : BROKERS) {
                 nodes.configure(broker, settings.apply(nodes, broker).toArray(String[]::new));
             }

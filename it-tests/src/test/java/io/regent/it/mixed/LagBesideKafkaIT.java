@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.it.fixtures.ControllerNode;
-import io.regent.it.fixtures.GroupOffsets;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.KafkaTool;
 import io.regent.it.fixtures.MixedCluster;
@@ -119,7 +118,9 @@ class LagBesideKafkaIT {
         consumer.commitSync(Map.of(FIRST, new OffsetAndMetadata(3)));
         try (Admin admin = cluster.admin()) {
             for (int i = 0; i < IDLE_GROUPS; i++) {
-                GroupOffsets.commit(admin, "idle-" + i, Map.of(FIRST, new OffsetAndMetadata(RECORDS - i)));
+                admin.alterConsumerGroupOffsets("idle-" + i, Map.of(FIRST, new OffsetAndMetadata(RECORDS - i)))
+                        .all()
+                        .get();
             }
         }
     }

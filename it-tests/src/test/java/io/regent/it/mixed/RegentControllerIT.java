@@ -27,7 +27,11 @@ class RegentControllerIT {
     @BeforeAll
     static void startCluster() throws Exception {
         cluster = MixedCluster.startWithController(
-                REGENT, 3, new MixedLauncher().kafka("kafka-3.9", KAFKA, OTHER_KAFKA), Map.of());
+                REGENT,
+                3,
+                new MixedLauncher().kafka("kafka-3.9", KAFKA, OTHER_KAFKA),
+                Map.of(),
+                MixedCluster.withShortSessions(REGENT, OTHER_KAFKA));
     }
 
     @Test

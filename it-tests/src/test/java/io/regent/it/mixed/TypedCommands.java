@@ -2,9 +2,8 @@ package io.regent.it.mixed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.Main;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.regent.it.fixtures.Commands;
+import io.regent.it.fixtures.PeerProcess;
 
 /**
  * Runs commands in this JVM, and returns what they print.
@@ -21,12 +20,11 @@ record TypedCommands(String options) {
     }
 
     private String run(int exitCode, String words) {
-        StringWriter text = new StringWriter();
-        PrintWriter printed = new PrintWriter(text);
-        int actual = Main.run((words + " " + options).split(" "), printed, printed);
+        PeerProcess.Result result = Commands.run((words + " " + options).split(" "));
+        String text = result.output();
         System.out.println("$ regent " + words + "\n" + text);
-        assertThat(actual).as("%s: %s", words, text).isEqualTo(exitCode);
-        assertThat(text.toString()).doesNotContain("internal error", "not confirmed");
-        return text.toString();
+        assertThat(result.exitCode()).as("%s: %s", words, text).isEqualTo(exitCode);
+        assertThat(text).doesNotContain("internal error", "not confirmed");
+        return text;
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
+import io.regent.it.host.ColdJvms;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A preferred node with the role controller only joins two brokers under load, stops, returns and is killed. */
 @Tag("thorough")
+@ColdJvms
 class ControllerOnlyIT {
 
     private static final String TOPIC = "orders";

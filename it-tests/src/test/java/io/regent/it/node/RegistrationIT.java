@@ -9,6 +9,7 @@ import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.it.host.ColdJvms;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.node.RegentLauncher;
 import io.regent.local.process.Signal;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers start while ZooKeeper holds what other processes with their ids have left. */
 @Tag("thorough")
+@ColdJvms
 class RegistrationIT {
 
     /** The longest session that ZooKeeper grants. It outlasts each wait of the test. */

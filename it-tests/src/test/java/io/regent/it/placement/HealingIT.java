@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
+import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.KafkaTool;
 import io.regent.it.fixtures.MixedLauncher;
-import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.cluster.NodeName;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.PlanHead;
@@ -102,12 +102,13 @@ class HealingIT {
         cluster.create(ItCluster.placed("other", List.of(List.of(2, 4))));
         Path file = KafkaTool.plan(directory.resolve("plan.json"), "moved", "\"replicas\":[1,4]");
         try (AckedLoad load = AckedLoad.inLargeBursts(cluster, "moved")) {
-            PeerProcess.regent(
-                    "replicas",
-                    "apply",
-                    file.toString(),
-                    "--rate=100kB",
-                    "--zookeeper=" + cluster.local().zooKeeperConnect());
+            Commands.run(
+                            "replicas",
+                            "apply",
+                            file.toString(),
+                            "--rate=100kB",
+                            "--zookeeper=" + cluster.local().zooKeeperConnect())
+                    .succeeded();
             awaitCopy("moved");
             String applied = plan().id();
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.admin.connect.ActiveController;
 import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
+import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.KafkaTool;
 import io.regent.it.fixtures.MixedLauncher;
-import io.regent.it.fixtures.PeerProcess;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanStatus;
 import io.regent.metadata.znode.PlanProgressZnode;
@@ -206,8 +206,7 @@ class PlansOverKafkaIT {
             regent("maintenance", "enter", "1");
             assertThat(cluster.leadersOf(topic)).noneMatch(leader -> leader.startsWith("1 "));
             cluster.awaitIsr(topic, 3);
-            assertThat(PeerProcess.run(PeerProcess.regentCommand(List.of(), onCluster("maintenance", "enter", "2")), "")
-                            .exitCode())
+            assertThat(Commands.run(onCluster("maintenance", "enter", "2")).exitCode())
                     .isEqualTo(1);
 
             cluster.shutDown(1);
@@ -294,7 +293,7 @@ class PlansOverKafkaIT {
     }
 
     private static String regent(String... arguments) throws Exception {
-        return PeerProcess.regent(onCluster(arguments));
+        return Commands.run(onCluster(arguments)).succeeded();
     }
 
     private static String[] onCluster(String... arguments) {

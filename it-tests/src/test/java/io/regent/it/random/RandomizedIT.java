@@ -2,6 +2,7 @@ package io.regent.it.random;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.regent.it.host.ColdJvms;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
  * longer, and with other seeds. The package {@link io.regent.it.random} describes the model.
  */
 @Tag("thorough")
+@ColdJvms
 class RandomizedIT {
     private static final long SEED = Long.getLong("randomized.seed", Setup.SEED_OF_CI);
     private static final Duration LENGTH = Duration.ofMinutes(Long.getLong("randomized.minutes", 2));

@@ -3,13 +3,13 @@ package io.regent.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.cluster.NodeName;
-import io.regent.local.node.RegentJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,7 +61,7 @@ class MissingRightsIT {
         topic.write(100, "1");
         allow("User:application", ResourceType.TOPIC, topic.name(), AclOperation.READ);
 
-        assertThat(regent("check", propertiesOf(1)).output().replaceAll("\\s+", " "))
+        assertThat(Commands.run("check", propertiesOf(1)).output().replaceAll("\\s+", " "))
                 .contains("right-missing", "DESCRIBE on topics " + topic.name(), "READ on topics", ANONYMOUS);
 
         cluster.kill(2);
@@ -142,14 +142,10 @@ class MissingRightsIT {
     }
 
     private PeerProcess.Result operate(String... words) throws Exception {
-        return regent(Stream.concat(
+        return Commands.run(Stream.concat(
                         Stream.of(words),
                         Stream.of("--zookeeper", cluster.local().zooKeeperConnect()))
                 .toArray(String[]::new));
-    }
-
-    private static PeerProcess.Result regent(String... words) throws Exception {
-        return PeerProcess.run(RegentJvm.command(List.of("-Xmx256m"), words), "");
     }
 
     private void allowOnCluster(AclOperation... operations) throws Exception {

@@ -37,6 +37,12 @@ class SecuredKafkaIT {
     /** Needs escaping in the name of a znode, in a token and in SCRAM's messages. */
     private static final String FIRST_USER = "kafka's user,1=@";
 
+    /** The steps that do not depend on how nodes log in run with only one of the logins. */
+    private enum Steps {
+        ALL,
+        OF_THE_LOGIN
+    }
+
     private final MixedLauncher launcher = new MixedLauncher().kafka(PEER, KAFKA, REPLACED);
     private final Map<Integer, Integer> usersPorts = Map.of(KAFKA, TestPorts.next(), REPLACED, TestPorts.next());
 
@@ -58,22 +64,22 @@ class SecuredKafkaIT {
     @Test
     void withScramBetweenBrokersAndDigestToZooKeeper() throws Exception {
         launcher.kafkasZooKeeper(PEER);
-        controlsAndReplaces(ClusterSecurity.passwords(directory, certificates));
+        controlsAndReplaces(ClusterSecurity.passwords(directory, certificates), Steps.ALL);
     }
 
     @Test
     void withMutualTlsBetweenBrokersAndToZooKeeper() throws Exception {
-        controlsAndReplaces(ClusterSecurity.mutualTls(certificates));
+        controlsAndReplaces(ClusterSecurity.mutualTls(certificates), Steps.OF_THE_LOGIN);
     }
 
     @Test
     void withKerberosBetweenBrokersAndToZooKeeper() throws Exception {
         try (Kdc kdc = new Kdc(directory.resolve("kdc"))) {
-            controlsAndReplaces(ClusterSecurity.kerberos(directory, certificates, kdc));
+            controlsAndReplaces(ClusterSecurity.kerberos(directory, certificates, kdc), Steps.OF_THE_LOGIN);
         }
     }
 
-    private void controlsAndReplaces(ClusterSecurity chosen) throws Exception {
+    private void controlsAndReplaces(ClusterSecurity chosen, Steps steps) throws Exception {
         security = chosen;
         startKafka();
         users = new SecuredUsers(cluster.nodes(), certificates.trust(), usersPorts);
@@ -82,8 +88,8 @@ class SecuredKafkaIT {
             operator.createTopic();
             try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), OperatorSteps.TOPIC)) {
                 load.awaitMore(100);
-                controls(operator, load);
-                replacesABroker(operator, load);
+                controls(operator, load, steps);
+                replacesABroker(operator, load, steps);
                 load.stopAndVerify();
                 assertThat(load.failures()).isZero();
             }
@@ -96,6 +102,7 @@ class SecuredKafkaIT {
         jvm.add(ZnodeAcls.jvmOption());
         Map<String, String> settings = security.settingsWithUsers(certificates);
         cluster = MixedCluster.startWithController(KAFKA, 2, launcher.jvmOptions(jvm), settings, nodes -> {
+            nodes.shortenSessions(REPLACED);
             for (int broker : usersPorts.keySet()) {
                 nodes.configure(broker, ClusterSecurity.listeners(nodes.portOf(broker), usersPorts.get(broker)));
             }
@@ -104,13 +111,18 @@ class SecuredKafkaIT {
         });
     }
 
-    private void controls(OperatorSteps operator, AckedLoad load) throws Exception {
+    private void controls(OperatorSteps operator, AckedLoad load, Steps steps) throws Exception {
         try (ControllerNode regent = ControllerNode.likeBrokers(
                 cluster, directory, ClusterSecurity.listeners(TestPorts.next(), TestPorts.next()))) {
             regent.start();
             operator.expandTopic();
-            operator.changeConfigAndAwaitItsEffect();
-            operator.movePartitionAlong(KAFKA, REPLACED);
+            if (steps == Steps.ALL) {
+                operator.changeConfigAndAwaitItsEffect();
+                operator.movePartitionAlong(KAFKA, REPLACED);
+            } else {
+                // Kafka's controller has to be allowed to delete the znodes that Regent's has created.
+                operator.create("moved", List.of(List.of(REPLACED)));
+            }
             users.add("under-regent", KAFKA);
             users.liftDenial("under-regent", REPLACED);
             users.awaitHonoured();
@@ -134,7 +146,7 @@ class SecuredKafkaIT {
         load.awaitMore(100);
     }
 
-    private void replacesABroker(OperatorSteps operator, AckedLoad load) throws Exception {
+    private void replacesABroker(OperatorSteps operator, AckedLoad load, Steps steps) throws Exception {
         Certificate storedByKafka = users.changeKeyStore(REPLACED, certificates, directory.resolve("kafkas.jks"));
 
         launcher.regent(REPLACED);
@@ -150,12 +162,14 @@ class SecuredKafkaIT {
         Certificate storedByRegent = users.changeKeyStore(REPLACED, certificates, directory.resolve("regents.jks"));
         assertZnodesAreProtected("/brokers/ids/" + REPLACED, "/config/brokers/" + REPLACED);
 
-        launcher.kafka(PEER, REPLACED);
-        operator.shutDownAndRestart(REPLACED, load);
-        assertThat(users.servedCertificate(REPLACED)).isEqualTo(storedByRegent);
-        users.awaitHonoured();
-        operator.electPreferredLeaders();
-        load.awaitMore(100);
+        if (steps == Steps.ALL) {
+            launcher.kafka(PEER, REPLACED);
+            operator.shutDownAndRestart(REPLACED, load);
+            assertThat(users.servedCertificate(REPLACED)).isEqualTo(storedByRegent);
+            users.awaitHonoured();
+            operator.electPreferredLeaders();
+            load.awaitMore(100);
+        }
     }
 
     private void assertZnodesAreProtected(String... among) throws Exception {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.it.fixtures.AckedLoad;
+import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.node.RegentLauncher;
@@ -211,10 +212,10 @@ class FullDiskIT {
     }
 
     private static void awaitHealth(String clause) {
-        List<String> command =
-                PeerProcess.regentCommand(List.of(), "health", "--bootstrap-server=" + cluster.bootstrap());
         await().atMost(ItCluster.TIMEOUT)
-                .until(() -> PeerProcess.run(command, "").output(), output -> output.contains(clause));
+                .until(
+                        () -> Commands.run("health", "-b", cluster.bootstrap()).output(),
+                        output -> output.contains(clause));
     }
 
     private static void assertNoDirectoryFailed() {

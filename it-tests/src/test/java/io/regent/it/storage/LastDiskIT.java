@@ -7,6 +7,7 @@ import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NodeArguments;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.it.fixtures.PeerProcess.Result;
+import io.regent.it.host.ColdJvms;
 import io.regent.local.node.RegentLauncher;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The process of a broker whose only log directory fails has to end, so that a supervisor can restart it. */
 @Tag("thorough")
+@ColdJvms
 class LastDiskIT {
 
     private static final int TIMEOUT_MS = 10_000;

@@ -3,7 +3,6 @@ package io.regent.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.fixtures.AckedLoad;
-import io.regent.it.fixtures.GroupOffsets;
 import io.regent.it.fixtures.MixedCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.local.cluster.NodeName;
@@ -43,7 +42,8 @@ class LogDirectoryIT {
                 BROKER,
                 1,
                 new MixedLauncher().kafka(KAFKA_PEER, BROKER),
-                Map.of("log.segment.bytes", "16384", "log.index.size.max.bytes", "4096"));
+                Map.of("log.segment.bytes", "16384", "log.index.size.max.bytes", "4096"),
+                MixedCluster.withShortSessions(BROKER));
     }
 
     @Test
@@ -115,7 +115,9 @@ class LogDirectoryIT {
 
     private static void commit(long offset) throws Exception {
         try (Admin admin = cluster.nodes().admin()) {
-            GroupOffsets.commit(admin, GROUP, Map.of(PARTITION, new OffsetAndMetadata(offset)));
+            admin.alterConsumerGroupOffsets(GROUP, Map.of(PARTITION, new OffsetAndMetadata(offset)))
+                    .all()
+                    .get();
         }
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.admin.connect.ActiveController;
 import io.regent.it.fixtures.AckedLoad;
+import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.it.fixtures.RunningPeer;
@@ -354,7 +355,7 @@ class StalledDiskIT {
 
     private static String health(int broker) throws Exception {
         String bootstrap = "--bootstrap-server=127.0.0.1:" + cluster.portOf(broker);
-        PeerProcess.Result result = PeerProcess.run(PeerProcess.regentCommand(List.of(), "health", bootstrap), "");
+        PeerProcess.Result result = Commands.run("health", bootstrap);
         assertThat(result.exitCode()).isEqualTo(result.output().contains("Unhealthy") ? 1 : 0);
         return result.output();
     }

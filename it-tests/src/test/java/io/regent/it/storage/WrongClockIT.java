@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.health.HealthReports;
+import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NumberedTopic;
-import io.regent.it.fixtures.PeerProcess;
 import io.regent.it.fixtures.WrongClocks;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.node.RegentLauncher;
@@ -234,7 +234,6 @@ class WrongClockIT {
     }
 
     private static String health() throws Exception {
-        return PeerProcess.run(PeerProcess.regentCommand(List.of(), "health", "-b", cluster.bootstrap()), "")
-                .output();
+        return Commands.run("health", "-b", cluster.bootstrap()).output();
     }
 }

@@ -2,7 +2,7 @@ package io.regent.it.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.cli.Main;
+import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.Guide;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
@@ -11,8 +11,6 @@ import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.process.Signal;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,7 +78,7 @@ class RestoreIT {
             try (Admin admin = cluster.admin()) {
                 admin.alterConsumerGroupOffsets("readers", offsets).all().get();
             }
-            cluster.kill(2);
+            cluster.imitateCrash(2);
 
             assertThat(offsetsAfterARestoreOf(cluster, List.of(1))).isEmpty();
             assertThat(offsetsAfterARestoreOf(cluster, List.of(1, 2))).isEqualTo(offsets);
@@ -96,7 +94,7 @@ class RestoreIT {
             cluster.startSupervised(1);
             NumberedTopic quiet = topicWithRecords(cluster, 1, 2);
             NumberedTopic diverged = topicWithRecords(cluster, 1, 2);
-            cluster.kill(1);
+            cluster.imitateCrash(1);
             quiet.write(9 * RECORDS);
             diverged.write(9 * RECORDS);
             List<Integer> chosen = diverged.read();
@@ -132,7 +130,7 @@ class RestoreIT {
     }
 
     private void loseZooKeeper(ItCluster cluster, int runningBroker) throws Exception {
-        cluster.kill(runningBroker);
+        cluster.imitateCrash(runningBroker);
         cluster.stopZooKeeper();
         shell(cluster, "rm -rf /var/lib/regent/zookeeper/version-2 /backup/logs-1");
         cluster.startZooKeeper();
@@ -173,7 +171,7 @@ class RestoreIT {
             // Broker 1 keeps a tail that was never committed, and that makes its log the longer one.
             cluster.signal(2, Signal.STOP);
             appendOnLeader(diverged, 1, 2 * RECORDS);
-            cluster.kill(1);
+            cluster.imitateCrash(1);
             cluster.signal(2, Signal.CONT);
             for (NumberedTopic topic : List.of(lagging, diverged, missing)) {
                 topic.write(RECORDS);
@@ -184,9 +182,9 @@ class RestoreIT {
             cluster.awaitIsr(sameEpoch.name(), 2);
             sameEpoch.write(RECORDS);
             cluster.stopZooKeeper();
-            cluster.kill(2);
+            cluster.imitateCrash(2);
             appendOnLeader(sameEpoch, 3, RECORDS);
-            cluster.kill(3);
+            cluster.imitateCrash(3);
 
             restoreZooKeeper(cluster, source);
 
@@ -297,12 +295,7 @@ class RestoreIT {
     /** Runs each line in this JVM. */
     private void regent(ItCluster cluster, String commands) {
         for (String line : localized(cluster, commands).lines().toList()) {
-            StringWriter text = new StringWriter();
-            PrintWriter printed = new PrintWriter(text);
-            String[] words = line.substring("regent ".length()).split(" ", -1);
-            assertThat(Main.run(words, printed, printed))
-                    .as(() -> line + "\n" + text)
-                    .isZero();
+            Commands.run(line.substring("regent ".length()).split(" ", -1)).succeeded();
         }
     }
 

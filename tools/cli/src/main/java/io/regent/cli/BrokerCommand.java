@@ -66,7 +66,7 @@ final class BrokerCommand implements Runnable {
         return server;
     }
 
-    private static BrokerConfig load(Path file, Map<String, String> overrides) {
+    static BrokerConfig load(Path file, Map<String, String> overrides) {
         Path located = ServerFile.locate(file, "server.properties");
         Map<String, String> all = new HashMap<>(ClusterFiles.defaultsFor(located));
         if (!all.isEmpty()) {

@@ -160,7 +160,7 @@ public final class Main {
         return FAILURE;
     }
 
-    private static int failed(String command, Exception e, PrintWriter err) {
+    static int failed(String command, Exception e, PrintWriter err) {
         if (isForTheUser(e)) {
             lines(command + ": " + Objects.requireNonNullElse(e.getMessage(), "no reason given"))
                     .map(Printable::of)

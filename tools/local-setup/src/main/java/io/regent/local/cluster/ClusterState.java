@@ -136,6 +136,13 @@ public record ClusterState(
         return new ClusterState(zooKeeperPorts, brokerPorts, changed, hosts);
     }
 
+    /** A copy in which the node has no process. */
+    ClusterState without(NodeName node) {
+        Map<NodeName, NodeProcess> changed = new LinkedHashMap<>(processes);
+        changed.remove(node);
+        return new ClusterState(zooKeeperPorts, brokerPorts, changed, hosts);
+    }
+
     /** A copy whose nodes are at these addresses. */
     public ClusterState at(Map<NodeName, String> addresses) {
         return new ClusterState(zooKeeperPorts, brokerPorts, processes, addresses);

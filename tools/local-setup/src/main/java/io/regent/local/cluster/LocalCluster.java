@@ -235,18 +235,33 @@ public final class LocalCluster {
 
     /** Starts a node's process and saves it in the state file. Does not wait until the node serves. */
     public void start(NodeName node) {
-        List<String> command = node.isBroker()
+        start(node, commandOf(node));
+    }
+
+    /** The launcher's command for a node. */
+    public List<String> commandOf(NodeName node) {
+        return node.isBroker()
                 ? launcher.brokerCommand(files.properties(node))
                 : launcher.zooKeeperCommand(files.properties(node));
-        start(node, command);
     }
 
     /** Starts a node with the given command instead of the launcher's command. */
     public Process start(NodeName node, List<String> command) {
         Process process = NodeStarter.start(command, files.log(node));
+        attach(node, process);
+        return process;
+    }
+
+    /** Saves in the state file that a node runs in this process. */
+    public void attach(NodeName node, Process process) {
         state = state.with(node, NodeProcess.of(process.toHandle()));
         state.store(files.state());
-        return process;
+    }
+
+    /** Saves in the state file that a node has ended, although its process may continue. */
+    public void detach(NodeName node) {
+        state = state.without(node);
+        state.store(files.state());
     }
 
     /**

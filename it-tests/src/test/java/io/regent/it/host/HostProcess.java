@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
 import io.regent.cli.HostedBroker;
+import io.regent.local.node.NodeStarter;
 import io.regent.local.process.NodeProcess;
 import io.regent.local.process.ProcessState;
 import io.regent.local.process.ProcessTable;
@@ -41,7 +42,8 @@ public final class HostProcess {
     HostProcess(HostCommand command) {
         this.command = command;
         try {
-            process = new ProcessBuilder(command.words())
+            // Linux divides the cores among sessions, so a host needs its own to get the share of any other node.
+            process = new ProcessBuilder(NodeStarter.detached(command.words()))
                     .redirectErrorStream(true)
                     .start();
         } catch (IOException e) {

@@ -25,14 +25,9 @@ public final class NodeStarter {
      * @throws CommandFailure when it cannot be started
      */
     public static Process start(List<String> command, Path log) {
-        List<String> detached = new ArrayList<>();
-        // In a session of its own, Ctrl-C and the end of the terminal do not reach the node. Each of these programs
-        // execs the command.
-        DETACHERS.stream().filter(Files::isExecutable).findFirst().ifPresent(path -> detached.add(path.toString()));
-        detached.addAll(command);
         try {
             Files.createDirectories(log.getParent());
-            return new ProcessBuilder(detached)
+            return new ProcessBuilder(detached(command))
                     .redirectInput(new File("/dev/null"))
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -40,5 +35,14 @@ public final class NodeStarter {
         } catch (IOException e) {
             throw new CommandFailure("cannot start " + command.get(0) + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the command for a session of its own, which Ctrl-C and the end of the terminal do not reach. */
+    public static List<String> detached(List<String> command) {
+        List<String> detached = new ArrayList<>();
+        // Each of these programs execs the command.
+        DETACHERS.stream().filter(Files::isExecutable).findFirst().ifPresent(path -> detached.add(path.toString()));
+        detached.addAll(command);
+        return detached;
     }
 }

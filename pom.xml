@@ -105,8 +105,9 @@
     <test.forks>${first.level.forks}</test.forks>
     <!-- The same for the tests with processes, whose clusters mostly start or wait for a timeout. -->
     <it.forks>3</it.forks>
-    <!-- The time limits end a test that hangs. No test stops the machine, so ZooKeeper need not wait for its disk. -->
-    <test.jvm.args>-Dregent.no.warm.up=true -Dzookeeper.forceSync=no -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
+    <!-- The time limits end a test that hangs. No test stops the machine, so ZooKeeper need not wait for its disk.
+         The key stores of tests hold no secret, and deriving keys from their passwords would be most of the cost of a test with TLS. -->
+    <test.jvm.args>-Dkeystore.pkcs12.keyPbeIterationCount=1 -Dkeystore.pkcs12.certPbeIterationCount=1 -Dkeystore.pkcs12.macIterationCount=1 -Dregent.no.warm.up=true -Dzookeeper.forceSync=no -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow -Djunit.jupiter.execution.timeout.testable.method.default=120s -Djunit.jupiter.execution.timeout.lifecycle.method.default=300s</test.jvm.args>
     <!-- The level of tests that runs, as an expression of tags. Each test is in exactly one level: docs/development/testing.md. -->
     <test.level>!thorough &amp; !long</test.level>
     <it.level>${test.level}</it.level>

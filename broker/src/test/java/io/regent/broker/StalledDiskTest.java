@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.network.TestClient;
+import io.regent.testing.ChildJvm;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -130,18 +131,12 @@ class StalledDiskTest {
     }
 
     private Process startBroker(TestCluster cluster, int port, Path output) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
-                        "-XX:+UseG1GC",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        StallingBroker.class.getName(),
+        return new ProcessBuilder(ChildJvm.command(
+                        List.of("-Xmx256m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"),
+                        StallingBroker.class,
                         cluster.zooKeeperConnect(),
                         Integer.toString(port),
-                        cluster.logs(1).toString())
+                        cluster.logs(1).toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

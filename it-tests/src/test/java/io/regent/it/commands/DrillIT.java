@@ -33,7 +33,8 @@ class DrillIT {
 
     /**
      * The default rate resolves gaps of 20 ms, and keeps a core busy for that. Drills that last long and measure no gap
-     * take this one. The kills of controllers and the power cuts keep the default, so that many requests are under way.
+     * take this one. The repeated kills of controllers and the power cuts keep the default, so that many requests are
+     * under way.
      */
     private static final String LOW_RATE = "--rate=96";
 
@@ -82,6 +83,7 @@ class DrillIT {
                         PeerProcess.regentCommand(
                                 List.of("-Dregent.no.namespaces=true"),
                                 "drill",
+                                LOW_RATE,
                                 NO_APPLICATIONS,
                                 "--plan=" + plan,
                                 "--json=" + json,

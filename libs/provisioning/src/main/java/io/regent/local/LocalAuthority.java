@@ -134,7 +134,12 @@ public final class LocalAuthority {
             throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-genkeypair", "-keyalg", "EC", "-groupname", "secp256r1"));
+        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
+        // The stores that keytool writes get the same protection as those that this JVM writes.
+        System.getProperties().stringPropertyNames().stream()
+                .filter(key -> key.startsWith("keystore.pkcs12."))
+                .forEach(key -> command.add("-J-D" + key + "=" + System.getProperty(key)));
+        command.addAll(List.of("-genkeypair", "-keyalg", "EC", "-groupname", "secp256r1"));
         command.addAll(
                 List.of("-keystore", file.toString(), "-storetype", "PKCS12", "-alias", alias, "-dname", subject));
         command.addAll(List.of("-startdate", (validity.startsInDays() < 0 ? "" : "+") + validity.startsInDays() + "d"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.admin.connect.ZooKeeperView;
+import io.regent.testing.ChildJvm;
 import io.regent.testing.ProjectFiles;
 import io.regent.testing.TestPorts;
 import io.regent.zk.client.ZkSecurity;
@@ -90,14 +91,9 @@ class EmptyZooKeeperServersTest {
         }
 
         void start() throws IOException {
-            process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-Dregent.test.log.level=WARN",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            Main.class.getName(),
+            process = new ProcessBuilder(ChildJvm.command(
+                            List.of("-Dregent.test.log.level=WARN"),
+                            Main.class,
                             "zookeeper",
                             ProjectFiles.HOME
                                     .resolve("conf/ensemble.properties")
@@ -108,7 +104,7 @@ class EmptyZooKeeperServersTest {
                             "--override=clientPort=" + clientPort,
                             "--override=server.1=" + first.address,
                             "--override=server.2=" + second.address,
-                            "--override=server.3=" + third.address)
+                            "--override=server.3=" + third.address))
                     .redirectErrorStream(true)
                     .redirectOutput(data.resolve("output").toFile())
                     .start();

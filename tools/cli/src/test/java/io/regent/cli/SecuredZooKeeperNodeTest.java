@@ -10,6 +10,7 @@ import io.regent.admin.connect.ZooKeeperProbe;
 import io.regent.admin.connect.ZooKeeperView;
 import io.regent.controller.zk.shared.ClusterSearch;
 import io.regent.local.LocalAuthority;
+import io.regent.testing.ChildJvm;
 import io.regent.testing.TestPorts;
 import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
@@ -147,15 +148,8 @@ class SecuredZooKeeperNodeTest {
                 stores("ssl.")));
         Path file = Files.write(dir.resolve(id + ".properties"), lines);
         Path log = dir.resolve(id + ".log");
-        servers.add(new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dregent.test.log.level=DEBUG",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        "zookeeper",
-                        file.toString())
+        servers.add(new ProcessBuilder(ChildJvm.command(
+                        List.of("-Dregent.test.log.level=DEBUG"), Main.class, "zookeeper", file.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start());

@@ -2,6 +2,7 @@ package io.regent.view;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
+import io.regent.testing.ChildJvm;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -71,16 +72,10 @@ final class BrokerProcess implements AutoCloseable {
     }
 
     void start() throws IOException {
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx300m",
-                        "-Dregent.no.warm.up=true",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        BrokerProcess.class.getName(),
-                        directory.resolve("server.properties").toString())
+        process = new ProcessBuilder(ChildJvm.command(
+                        List.of("-Xmx300m", "-XX:+UseSerialGC"),
+                        BrokerProcess.class,
+                        directory.resolve("server.properties").toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output").toFile())
                 .start();

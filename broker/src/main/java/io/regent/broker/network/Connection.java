@@ -569,7 +569,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
     /** Any thread may call this. */
     PeerActivity activity() {
-        return activity;
+        PeerActivity current = activity;
+        return peerClosed && current != PeerActivity.IDLE ? PeerActivity.LEFT : current;
     }
 
     /** When bytes last arrived or a request was last completed, whichever is later. Any thread may call this. */

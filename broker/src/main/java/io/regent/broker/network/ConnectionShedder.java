@@ -141,7 +141,7 @@ final class ConnectionShedder {
                 .limit(2L * NEWEST)
                 .toList();
         int maxSpared = newest.size() / 2;
-        Set<Peer> spared = Stream.of(PeerActivity.WAITING, PeerActivity.FETCHING)
+        Set<Peer> spared = Stream.of(PeerActivity.WAITING, PeerActivity.FETCHING, PeerActivity.LEFT)
                 .flatMap(activity ->
                         newest.stream().filter(peer -> peer.activity().get() == activity))
                 .limit(maxSpared)

@@ -77,6 +77,21 @@ class ShedConnectionsTest {
     }
 
     @Test
+    void requestsWhoseClientsHaveLeftDoNotDisplaceAWaitingOne() throws Exception {
+        RequestHeader header = sendJoin();
+
+        for (int i = 0; i < BUDGET; i++) {
+            try (TestClient leaving = server.connect()) {
+                leaving.call(listGroups(), 0);
+                leaving.send(new JoinGroupRequest(new JoinGroupRequestData(), VERSION), 1);
+            }
+        }
+
+        join.get().reply(new JoinGroupResponse(new JoinGroupResponseData(), VERSION));
+        assertThat(newest.receive(header)).isInstanceOf(JoinGroupResponse.class);
+    }
+
+    @Test
     void aHalfSentRequestIsNotSpared() throws IOException {
         newest.sendRaw(new byte[] {0, 0, 0, 100, 0, 11});
         leak(BUDGET);

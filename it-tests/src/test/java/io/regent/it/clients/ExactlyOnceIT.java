@@ -81,7 +81,10 @@ class ExactlyOnceIT {
                     .until(() -> CommittedRecords.of(cluster.bootstrap(), "cnt").size() >= records);
             first.stop();
             second.stop();
-            assertThat(first.output() + second.output()).doesNotContain("EOS-TEST-CLIENT-EXCEPTION");
+            assertThat(List.of(first.output(), second.output()))
+                    .allSatisfy(output -> assertThat(output)
+                            .contains(" records from topic=")
+                            .doesNotContain("EOS-TEST-CLIENT-EXCEPTION"));
             assertThat(CommittedRecords.of(cluster.bootstrap(), "cnt")).hasSize(records);
         }
         try (RunningPeer verifier = streams("verifier", "streams-3.9", "verify-complex")) {

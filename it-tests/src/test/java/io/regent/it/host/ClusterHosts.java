@@ -14,8 +14,8 @@ import java.util.Optional;
 /** Runs the nodes of one cluster in hosts where that is possible. One thread at a time. */
 public final class ClusterHosts {
 
-    /** A longer wait for a node that nobody needs any more would cost more than a new JVM. */
-    private static final Duration DROP_TIMEOUT = Duration.ofSeconds(8);
+    /** A node that takes longer has hung, as Kafka's do without ZooKeeper, and its host is killed. */
+    private static final Duration DROP_TIMEOUT = Duration.ofSeconds(20);
 
     private final LocalCluster cluster;
     private final Map<NodeName, HostProcess> hosts = new HashMap<>();

@@ -15,7 +15,7 @@ public final class HostPool {
     /** This is enough for a cluster of Regent and one of Kafka. An idle host holds about 300 MB. */
     private static final int MAX_IDLE = 10;
 
-    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(20);
 
     /** The host that has been idle for the longest time comes first. */
     private static final List<HostProcess> IDLE = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.regent.it.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
@@ -39,19 +40,22 @@ class HostsIT {
             cluster.create(ItCluster.placed(topic, List.of(List.of(1))));
             List<Long> pids =
                     cluster.local().nodes().stream().map(cluster.local()::pidOf).toList();
-            cluster.shutDown(1);
-            assertThat(cluster.logOf(1)).contains(topic).doesNotContain(otherTopic);
+            await().atMost(ItCluster.TIMEOUT).until(() -> cluster.logOf(1).contains(topic));
+            assertThat(cluster.logOf(1)).doesNotContain(otherTopic);
             return pids;
         }
     }
 
     @Test
     void anImitatedCrashLeavesUncleanLogsAndSigtermEndsTheProcessWithCleanOnes() throws Exception {
+        HostPool.clear();
         try (ItCluster cluster = ItCluster.start(1, Map.of("zookeeper.session.timeout.ms", "6000"))) {
             Path marker = cluster.local().files().logDir(BROKER, 1).resolve(".kafka_cleanshutdown");
             cluster.create(ItCluster.placed("orders", List.of(List.of(1))));
 
+            long pid = cluster.local().pidOf(BROKER);
             cluster.imitateCrash(1);
+            assertThat(ProcessHandle.of(pid)).isPresent();
             assertThat(marker).doesNotExist();
 
             cluster.restore();

@@ -28,7 +28,7 @@ public final class NodeHost {
     private static final Pattern SHARED_THREAD = Pattern.compile(
             "main|ForkJoinPool.*|CompletableFutureDelayScheduler|metrics-meter-tick-thread.*|logback-.*|globalEventExecutor.*");
 
-    private static final Duration THREAD_END_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration THREAD_END_TIMEOUT = Duration.ofSeconds(15);
 
     private final BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     private final PrintStream responses = System.out;

@@ -62,7 +62,8 @@ class MigrateAtScaleIT {
             filler.createTopics();
         }
         int logs = fill(cluster.local().files().logDir(NodeName.broker(BROKER), 1));
-        migration = new OneStop(cluster, directory, List.of(), List.of(CONTROLLER));
+        // The limits are those of cold commands with a small heap.
+        migration = new OneStop(cluster, directory, List.of("-Xmx512m"), List.of(CONTROLLER));
 
         Duration total = timed("export", migration::export)
                 .plus(timed("apply on a broker with " + logs + " logs", () -> migration.apply(BROKER)))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Lists;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
+import io.regent.it.host.ColdJvms;
 import io.regent.lab.node.NodeBeans;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.node.BrokerJvm;
@@ -61,6 +62,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("long")
 @Tag("alone")
+@ColdJvms
 class ChurnIT {
     private static final int PERCENT = Integer.getInteger("churn.percent", 100);
     private static final List<Integer> BROKERS = List.of(1, 2, 3);

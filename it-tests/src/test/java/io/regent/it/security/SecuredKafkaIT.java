@@ -6,6 +6,7 @@ import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.Certificates;
 import io.regent.it.fixtures.ClusterSecurity;
 import io.regent.it.fixtures.ControllerNode;
+import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.Kdc;
 import io.regent.it.fixtures.MixedCluster;
 import io.regent.it.fixtures.MixedLauncher;
@@ -89,7 +90,7 @@ class SecuredKafkaIT {
             try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), OperatorSteps.TOPIC)) {
                 load.awaitMore(100);
                 controls(operator, load, steps);
-                replacesABroker(operator, load, steps);
+                replacesABroker(operator, load);
                 load.stopAndVerify();
                 assertThat(load.failures()).isZero();
             }
@@ -113,7 +114,9 @@ class SecuredKafkaIT {
 
     private void controls(OperatorSteps operator, AckedLoad load, Steps steps) throws Exception {
         try (ControllerNode regent = ControllerNode.likeBrokers(
-                cluster, directory, ClusterSecurity.listeners(TestPorts.next(), TestPorts.next()))) {
+                cluster,
+                directory,
+                ClusterSecurity.listeners(TestPorts.next(), TestPorts.next()) + "\n" + ItCluster.SHORT_SESSION)) {
             regent.start();
             operator.expandTopic();
             if (steps == Steps.ALL) {
@@ -146,7 +149,7 @@ class SecuredKafkaIT {
         load.awaitMore(100);
     }
 
-    private void replacesABroker(OperatorSteps operator, AckedLoad load, Steps steps) throws Exception {
+    private void replacesABroker(OperatorSteps operator, AckedLoad load) throws Exception {
         Certificate storedByKafka = users.changeKeyStore(REPLACED, certificates, directory.resolve("kafkas.jks"));
 
         launcher.regent(REPLACED);
@@ -162,14 +165,12 @@ class SecuredKafkaIT {
         Certificate storedByRegent = users.changeKeyStore(REPLACED, certificates, directory.resolve("regents.jks"));
         assertZnodesAreProtected("/brokers/ids/" + REPLACED, "/config/brokers/" + REPLACED);
 
-        if (steps == Steps.ALL) {
-            launcher.kafka(PEER, REPLACED);
-            operator.shutDownAndRestart(REPLACED, load);
-            assertThat(users.servedCertificate(REPLACED)).isEqualTo(storedByRegent);
-            users.awaitHonoured();
-            operator.electPreferredLeaders();
-            load.awaitMore(100);
-        }
+        launcher.kafka(PEER, REPLACED);
+        operator.shutDownAndRestart(REPLACED, load);
+        assertThat(users.servedCertificate(REPLACED)).isEqualTo(storedByRegent);
+        users.awaitHonoured();
+        operator.electPreferredLeaders();
+        load.awaitMore(100);
     }
 
     private void assertZnodesAreProtected(String... among) throws Exception {

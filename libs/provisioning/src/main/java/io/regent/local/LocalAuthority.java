@@ -134,7 +134,7 @@ public final class LocalAuthority {
             throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
+        command.add("-J-XX:TieredStopAtLevel=1");
         // The stores that keytool writes get the same protection as those that this JVM writes.
         System.getProperties().stringPropertyNames().stream()
                 .filter(key -> key.startsWith("keystore.pkcs12."))

@@ -3,9 +3,11 @@ package io.regent.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.testing.Programs;
+import io.regent.testing.ShippedAlerts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -53,6 +55,18 @@ class AlertRulesTest {
         } finally {
             promtool.destroy();
         }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aScrapeRaisesOnlyTheAlertsOfItsFaults() throws Exception {
+        String scrape = """
+                kafka_cluster_cluster_leaderlesspartitioncount NaN
+                kafka_controller_controllerchannelmanager_unusablebrokercount{cause="tls"} %s
+                """;
+
+        assertThat(ShippedAlerts.firingOn(List.of(scrape.formatted("0")))).isEmpty();
+        assertThat(ShippedAlerts.firingOn(List.of(scrape.formatted("1.0E1")))).containsExactly("RegentUnusableBrokers");
     }
 
     private static Set<String> find(String pattern, String text) {

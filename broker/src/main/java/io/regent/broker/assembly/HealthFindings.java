@@ -1,6 +1,7 @@
 package io.regent.broker.assembly;
 
 import io.regent.broker.api.routing.HealthReport;
+import io.regent.common.HealthFinding;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -25,6 +26,14 @@ final class HealthFindings {
     /** A warning changes no exit code and no probe. */
     void addWarnings(Supplier<List<String>> source) {
         warnings.add(source);
+    }
+
+    void problemsFrom(Supplier<List<HealthFinding>> source) {
+        addProblems(() -> source.get().stream().map(HealthFinding::sentence).toList());
+    }
+
+    void warningsFrom(Supplier<List<HealthFinding>> source) {
+        addWarnings(() -> source.get().stream().map(HealthFinding::sentence).toList());
     }
 
     HealthReport addTo(HealthReport report) {

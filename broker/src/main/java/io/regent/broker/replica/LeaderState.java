@@ -5,12 +5,16 @@ import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SpaceLevel;
 import io.regent.broker.replica.IsrPolicy.LeaderView;
 import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.WriteRefusal;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;
@@ -24,7 +28,7 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  * does. Each leader epoch has a new instance. Responses for an earlier epoch find their instance retired, and are
  * dropped.
  */
-public final class LeaderState {
+public final class LeaderState implements WriteRefusal.Leader {
 
     /** A member that has lagged for longer is no reason to keep a flapping follower out of the ISR. */
     private static final long KEEPS_UP_MS = 2_000;
@@ -48,6 +52,7 @@ public final class LeaderState {
 
     private final PartitionContext context;
     private volatile PartitionLog log;
+    private final PartitionId partitionId;
     private final Start start;
     private final int ledSince;
     private final Takeover takeover;
@@ -59,6 +64,8 @@ public final class LeaderState {
     private LeaderState(PartitionContext context, PartitionLog log, Start start, int ledSince, Takeover takeover) {
         this.context = context;
         this.log = log;
+        this.partitionId = new PartitionId(
+                log.topicPartition().topic(), log.topicPartition().partition());
         this.start = start;
         this.ledSince = ledSince;
         this.takeover = takeover;
@@ -181,7 +188,39 @@ public final class LeaderState {
         }
     }
 
-    int minIsr() {
+    @Override
+    public boolean isStalled() {
+        return context.logs().stalls().refusesWrites(log.logDir());
+    }
+
+    @Override
+    public boolean isFenced() {
+        return !context.fence().allowsWrites(partitionId, leaderEpoch(), isr.maximalIsr());
+    }
+
+    @Override
+    public boolean lacksConfig() {
+        return context.logs().hasProvisionalConfig(log.topicPartition());
+    }
+
+    @Override
+    public boolean lacksSpace() {
+        return log.space().is(SpaceLevel.SHORT)
+                || context.shortBrokers().get().stopProducers(context.brokerId(), isr.isr(), minIsr());
+    }
+
+    @Override
+    public boolean lacksConfirmedTime() {
+        return log.needsPeerTime();
+    }
+
+    @Override
+    public int isrSize() {
+        return isr.isr().size();
+    }
+
+    @Override
+    public int minIsr() {
         return Math.min(log.config().minInSyncReplicas, followers.size() + 1);
     }
 
@@ -249,24 +288,12 @@ public final class LeaderState {
     /**
      * Under the read lock: appends what a producer sent.
      *
-     * @throws NotEnoughReplicasException when acks=all and too few replicas are in sync or the time is unconfirmed, or
-     *     disk space is short; nothing is appended
+     * @throws ApiException for a {@link WriteRefusal}; nothing is appended
      */
     LogAppendInfo append(MemoryRecords records, AppendOrigin origin, int requiredAcks, VerificationGuard guard) {
-        Set<Integer> inSync = isr.isr();
-        if (requiredAcks == -1 && inSync.size() < minIsr()) {
-            throw new NotEnoughReplicasException("The ISR " + inSync + " of " + log.topicPartition()
-                    + " is smaller than min.insync.replicas, which is " + minIsr());
-        }
-        if (origin == AppendOrigin.CLIENT
-                && (log.space().is(SpaceLevel.SHORT)
-                        || context.shortBrokers().get().stopProducers(context.brokerId(), inSync, minIsr()))) {
-            throw lackOfSpace();
-        }
-        if (origin == AppendOrigin.CLIENT && requiredAcks == -1 && minIsr() > 1 && log.needsPeerTime()) {
-            // If this machine's clock were far behind, the followers would delete the records at once.
-            throw new NotEnoughReplicasException("The records for " + log.topicPartition()
-                    + " get the broker's time. Writes begin when it has read another broker's clock");
+        WriteRefusal refusal = WriteRefusal.of(this, origin == AppendOrigin.CLIENT, requiredAcks == -1);
+        if (refusal != WriteRefusal.NONE) {
+            throw errorFor(refusal);
         }
         // Becoming the leader made this epoch the log's latest, even if a restored ZooKeeper has lowered the epochs.
         int latest = log.latestEpoch().orElse(leaderEpoch());
@@ -276,14 +303,32 @@ public final class LeaderState {
         try {
             return log.appendAsLeader(records, start.leaderEpoch(), origin, guard);
         } catch (DiskFullException e) {
-            throw lackOfSpace();
+            throw errorFor(WriteRefusal.SHORT_OF_SPACE);
         }
     }
 
-    /** Clients of every age and the coordinators retry this error, and know that nothing was appended. */
-    private NotEnoughReplicasException lackOfSpace() {
-        return new NotEnoughReplicasException("The replicas of " + log.topicPartition()
-                + " are short of disk space. Writes resume when space is free");
+    /** Clients of every age and the coordinators retry these errors, and know that nothing was appended. */
+    ApiException errorFor(WriteRefusal refusal) {
+        return switch (refusal) {
+            case STALLED_DISK -> rejection("while its disk is stalled");
+            case FENCED -> rejection("until ZooKeeper confirms that it is still the leader");
+            case UNREAD_CONFIG -> rejection("until it has read the topic's configuration from ZooKeeper");
+            case UNDER_MIN_ISR ->
+                new NotEnoughReplicasException("The ISR " + isr.isr() + " of " + partitionId
+                        + " is smaller than min.insync.replicas, which is " + minIsr());
+            case SHORT_OF_SPACE ->
+                new NotEnoughReplicasException("The replicas of " + partitionId
+                        + " are short of disk space. Writes resume when space is free");
+            case UNCONFIRMED_TIME ->
+                new NotEnoughReplicasException("The records for " + partitionId
+                        + " get the broker's time. Writes begin when it has read another broker's clock");
+            case NONE -> throw new IllegalArgumentException("The write is not refused");
+        };
+    }
+
+    private ApiException rejection(String duration) {
+        return new NotLeaderOrFollowerException(
+                "Broker " + context.brokerId() + " rejects writes to " + partitionId + " " + duration);
     }
 
     /** Under the read lock: records a follower's fetch. @return whether its log end changed */

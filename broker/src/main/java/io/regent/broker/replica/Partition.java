@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.broker.log.PartitionLog;
 import io.regent.controller.loop.port.UnreliablePeers;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.WriteRefusal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -258,12 +259,7 @@ public final class Partition {
 
     /** Whether another broker may have become the leader, although no controller has said so to this broker. */
     public boolean isFenced() {
-        return leader.map(this::isFenced).orElse(false);
-    }
-
-    private boolean isFenced(LeaderState state) {
-        return !context.fence()
-                .allowsWrites(id(), state.leaderEpoch(), state.isr().maximalIsr());
+        return leader.map(LeaderState::isFenced).orElse(false);
     }
 
     private void lead(PartitionLog own, LeaderAndIsrPartitionState state) {
@@ -387,21 +383,11 @@ public final class Partition {
         // This precedes the lock, for which a change of the role may wait behind a stalled append.
         if (log.filter(own -> context.logs().stalls().refusesWrites(own.logDir()))
                 .isPresent()) {
-            throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " rejects writes to "
-                    + topicPartition + " while its disk is stalled");
+            throw leader.orElseThrow(this::notLeader).errorFor(WriteRefusal.STALLED_DISK);
         }
         lock.readLock().lock();
         try {
             LeaderState state = leader.orElseThrow(this::notLeader);
-            if (isFenced(state)) {
-                throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " rejects writes to "
-                        + topicPartition + " until ZooKeeper confirms that it is still the leader");
-            }
-            // The topic's own settings, such as min.insync.replicas, may forbid what the broker's defaults allow.
-            if (context.logs().hasProvisionalConfig(topicPartition)) {
-                throw new NotLeaderOrFollowerException("Broker " + context.brokerId() + " rejects writes to "
-                        + topicPartition + " until it has read the topic's configuration from ZooKeeper");
-            }
             LogAppendInfo info = state.append(records, origin, requiredAcks, guard);
             return new Appended(info, state.leaderEpoch(), state.maybeIncrementHighWatermark());
         } finally {

@@ -2,6 +2,7 @@ package io.regent.broker.replica;
 
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
+import io.regent.metadata.WriteRefusal;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Finds the partitions that cannot take a write with acks=all because of this broker's replica or of what it knows as
@@ -23,6 +25,9 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
         FENCED("it waits for ZooKeeper to confirm that it still leads"),
         UNREAD_SETTINGS("it has not read the topic's configuration"),
         UNDER_MIN_ISR("fewer replicas than min.insync.replicas are in sync"),
+        STALLED_DISK("its disk has stalled"),
+        SHORT_OF_SPACE("disk space is short"),
+        UNCONFIRMED_TIME("the records get its time of day, which no other machine has confirmed"),
         UNREACHED_MEMBER("it waits for a member of the ISR that is suspected or cut off");
 
         private final String clause;
@@ -78,12 +83,20 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
     }
 
     private Optional<Obstacle> ofLeader(Partition partition, LeaderState leader) {
-        if (partition.isFenced()) {
-            return Optional.of(Obstacle.FENCED);
-        }
-        if (context.logs().hasProvisionalConfig(partition.topicPartition())) {
-            return Optional.of(Obstacle.UNREAD_SETTINGS);
-        }
+        boolean hasProducers = !Topic.isInternal(partition.topicPartition().topic());
+        return switch (WriteRefusal.of(leader, hasProducers, /* acksAll= */ true)) {
+            case STALLED_DISK -> Optional.of(Obstacle.STALLED_DISK);
+            case FENCED -> Optional.of(Obstacle.FENCED);
+            case UNREAD_CONFIG -> Optional.of(Obstacle.UNREAD_SETTINGS);
+            case UNDER_MIN_ISR -> Optional.of(Obstacle.UNDER_MIN_ISR);
+            case SHORT_OF_SPACE -> Optional.of(Obstacle.SHORT_OF_SPACE);
+            case UNCONFIRMED_TIME -> Optional.of(Obstacle.UNCONFIRMED_TIME);
+            case NONE -> ofCommit(partition, leader);
+        };
+    }
+
+    /** A write that the leader has appended still waits for the members of the ISR. */
+    private Optional<Obstacle> ofCommit(Partition partition, LeaderState leader) {
         if (partition.isUnderMinIsr()) {
             return Optional.of(Obstacle.UNDER_MIN_ISR);
         }

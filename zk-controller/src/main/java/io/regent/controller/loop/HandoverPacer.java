@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * its requests get their responses. Otherwise one step joins the term's events, and the turn lasts until that step is
  * durable and announced. So at most one step is ever ahead of a failure.
  *
- * <p>Nothing is stored. The next term finds marks, plans and the election znode in ZooKeeper, and brokers and clients
- * repeat their requests.
+ * <p>Nothing is stored. The next term finds marks, plans and the election znode in ZooKeeper, and brokers repeat their
+ * requests. The broker that has received a client's ElectLeaders repeats that too.
  */
 final class HandoverPacer {
     private static final Logger LOG = LoggerFactory.getLogger(HandoverPacer.class);

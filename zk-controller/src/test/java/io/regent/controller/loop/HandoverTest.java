@@ -42,6 +42,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Planned moves over time, with the real core. All partitions have the replicas 1, 2 and 3, and broker 2 leads them.
@@ -185,12 +187,26 @@ class HandoverTest extends LoopFixture {
         assertThat(remaining(response)).isZero();
     }
 
-    @Test
-    void allBrokersStopAtOnceAndTheLeaderRemainsAsTheLastMember() {
+    @ParameterizedTest
+    @CsvSource({"1,2,3,0", "2,3,1,0", "3,1,2,0", "1,2,3,1", "2,1,3,1", "3,2,1,2", "2,3,1,20"})
+    void whenAllBrokersStopNoneHasToRetryAndTheLastIsInEveryIsr(int first, int second, int last, int stepsApart) {
         given(Map.of("a", 3 * STEP, OFFSETS, 5));
-        var responses = List.of(stop(1), stop(2), stop(3));
+
+        List<CompletableFuture<ControllerResponse>> responses = new ArrayList<>();
+        for (int id : List.of(first, second, last)) {
+            responses.add(stop(id));
+            respondFor(stepsApart, 1);
+        }
         respondFor(20, 1);
-        assertThat(responses).map(HandoverTest::remaining).containsExactly(0, 3 * STEP + 5, 0);
+
+        assertThat(responses).map(HandoverTest::remaining).containsOnly(0);
+        assertThat(ledBy(last)).isEqualTo(3 * STEP + 5);
+        assertThat(loop.status().image().state(new PartitionId(OFFSETS, 0)).isr())
+                .isEqualTo(Replicas.of(last));
+        assertThat(link.announced).noneMatch(each -> each.stopReplicas().containsKey(last));
+        assertThat(link.announced)
+                .filteredOn(each -> !each.leaderAndIsr().isEmpty())
+                .allMatch(each -> each.leaderAndIsr().containsKey(last));
     }
 
     @Test

@@ -282,7 +282,8 @@ public final class BrokerNotifications {
     private void stopOnShuttingDown(Parts parts, Change change) {
         for (int broker : shuttingDown) {
             boolean holds = change.assignment().replicas().contains(broker);
-            if (holds && change.is().exists() && change.was().leader() != broker && recipients.contains(broker)) {
+            boolean follows = change.was().leader() != broker && change.is().leader() != broker;
+            if (holds && change.is().exists() && follows && recipients.contains(broker)) {
                 parts.stop(
                         broker, new StopReplica(change.partition(), change.is().leaderEpoch(), false));
             }

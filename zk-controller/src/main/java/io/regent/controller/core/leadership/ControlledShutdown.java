@@ -28,6 +28,9 @@ import java.util.stream.Stream;
 /**
  * ControlledShutdown: moves leadership away from a broker, removes it from the ISRs, and stops its replicas. The broker
  * may repeat the request until no partition remains. Pure.
+ *
+ * <p>If all members of an ISR stop, the one whose request came last ends as its only member, as in Kafka. So after a
+ * stop of the whole cluster, one broker can resume all partitions that it had in sync.
  */
 public record ControlledShutdown(ControllerSettings settings, Term term) {
 
@@ -42,7 +45,13 @@ public record ControlledShutdown(ControllerSettings settings, Term term) {
         List<PartitionId> moving = new ArrayList<>();
         for (PartitionId partition : replicatedOn(now, brokerId).toList()) {
             PartitionState state = now.state(partition);
-            if (sharesIsr(state, brokerId)) {
+            if (isLastToStop(now, brokerId, partition)) {
+                // The earlier shutdowns cannot elect this broker in their later steps, so they are completed here.
+                builder.elect(
+                        partition,
+                        new ElectedLeader(
+                                brokerId, Replicas.of(brokerId), state.recovery(), Reason.CONTROLLED_SHUTDOWN));
+            } else if (sharesIsr(state, brokerId)) {
                 moving.add(partition);
             } else if (state.exists() && state.leader() != brokerId) {
                 builder.touch(partition);
@@ -53,13 +62,25 @@ public record ControlledShutdown(ControllerSettings settings, Term term) {
                 .thenComparing(partition -> now.state(partition).leader() != brokerId));
         long brokerEpoch = now.broker(brokerId).orElseThrow().epoch();
         Handovers.begin(builder, settings, new Handover.Shutdown(brokerId, brokerEpoch), moving);
-        return builder.build(new ControllerResponse.ShutdownProgress(Outcome.OK, stillLed(builder.image(), brokerId)));
+        return builder.build(new ControllerResponse.ShutdownProgress(Outcome.OK, remaining(builder.image(), brokerId)));
     }
 
-    /** The replicated partitions that the broker leads. */
-    static PartitionSet stillLed(ClusterImage now, int brokerId) {
+    private static boolean isLastToStop(ClusterImage now, int brokerId, PartitionId partition) {
+        PartitionState state = now.state(partition);
+        return sharesIsr(state, brokerId)
+                && now.isReplicaEligible(brokerId, partition)
+                && state.isr().without(brokerId).stream().allMatch(now::isShuttingDown);
+    }
+
+    /**
+     * The partitions that the stopping broker leads, and that another replica may still take over. The broker waits for
+     * these, so a partition whose other replicas are all offline or stopping does not count.
+     */
+    static PartitionSet remaining(ClusterImage now, int brokerId) {
         return PartitionSet.of(replicatedOn(now, brokerId)
                 .filter(partition -> now.state(partition).leader() == brokerId)
+                .filter(partition -> now.assignment(partition).replicas().stream()
+                        .anyMatch(id -> now.isReplicaEligible(id, partition)))
                 .toList());
     }
 

@@ -26,7 +26,7 @@ public final class HandoverResponses {
         if (rest.cause() instanceof Handover.Shutdown stop) {
             return new ControllerResponse.ShutdownProgress(
                     Outcome.OK,
-                    ControlledShutdown.stillLed(now, stop.brokerId()).plus(pending));
+                    ControlledShutdown.remaining(now, stop.brokerId()).plus(pending));
         }
         SortedMap<PartitionId, Outcome> results =
                 new TreeMap<>(((ControllerResponse.LeadersElected) planned).partitions());

@@ -16,6 +16,7 @@ import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.RequestContext;
@@ -126,7 +127,9 @@ final class ClassicMemory {
 
     private RuntimeException refusal(RequestContext client) {
         budget.refused(Creator.of(client));
-        return Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
+        // Sarama reports nothing when a commit gets one of the coordinator errors, but it reports a timeout.
+        boolean isCommit = client.header.apiKey() == ApiKeys.OFFSET_COMMIT;
+        return (isCommit ? Errors.REQUEST_TIMED_OUT : Errors.COORDINATOR_LOAD_IN_PROGRESS).exception();
     }
 
     /** Must be called for every record that is replayed after the load. */

@@ -190,7 +190,8 @@ final class GroupWriter {
         if (result.records().isEmpty()) {
             return CompletableFuture.completedFuture(result.response());
         }
-        unreplicated.requireRoom();
+        // In Kafka this commit would wait, and then time out.
+        unreplicated.requireRoom(Errors.REQUEST_TIMED_OUT);
         List<CoordinatorRecord> offsets = result.records();
         long firstOffset = append.applyAsLong(offsets);
         CompletableFuture<Void> replicated = new CompletableFuture<>();
@@ -203,7 +204,7 @@ final class GroupWriter {
             ProducerIdAndEpoch producer, int coordinatorEpoch, TransactionResult result) {
         ControlRecordType type =
                 result == TransactionResult.COMMIT ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
-        unreplicated.requireRoom();
+        unreplicated.requireRoom(Errors.COORDINATOR_NOT_AVAILABLE);
         long offset = log.appendMarker(
                 producer, new EndTransactionMarker(type, coordinatorEpoch), environment.requiredAcks());
         CompletableFuture<Void> replicated = new CompletableFuture<>();
@@ -277,7 +278,7 @@ final class GroupWriter {
         Optional<String> group = changes.stream()
                 .flatMap(change -> GroupRecords.modernGroupOf(change).stream())
                 .findFirst();
-        modern.requireRoom();
+        modern.requireRoom(Errors.COORDINATOR_NOT_AVAILABLE);
         group.flatMap(name -> memory.refusalOf(name, changes)).ifPresent(full -> {
             logRefusal(group, full.getMessage());
             throw full;
@@ -359,7 +360,7 @@ final class GroupWriter {
             stored.complete(null);
         }
         try {
-            unreplicated.requireRoom();
+            unreplicated.requireRoom(Errors.COORDINATOR_NOT_AVAILABLE);
             long firstOffset = log.append(groupStates, environment.requiredAcks());
             unreplicated.add(firstOffset + groupStates.size(), replicated);
             awaitReplication(replicated);

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 
 /**
@@ -72,10 +73,10 @@ final class UnreplicatedWrites {
         return writes.isEmpty();
     }
 
-    /** @throws CoordinatorNotAvailableException when {@link #MAX_WRITES} or {@link #MAX_OFFSETS} is reached */
-    void requireRoom() {
+    /** Throws the given error when {@link #MAX_WRITES} or {@link #MAX_OFFSETS} is reached. */
+    void requireRoom(Errors error) {
         if (writes.size() >= MAX_WRITES || offsetCount >= MAX_OFFSETS) {
-            throw new CoordinatorNotAvailableException(
+            throw error.exception(
                     writes.size() + " group writes with " + offsetCount + " offsets are waiting for replication");
         }
     }

@@ -55,7 +55,7 @@ class ClassicMemoryTest {
     @Test
     void newGroupsWaitUntilOthersAreDeletedWhileExistingOnesContinue() {
         assertThat(budget().warning("broker 1")).isEmpty();
-        int groups = countUntilRefused(n -> commit("group-" + n, 0));
+        int groups = countUntilRefused(Errors.REQUEST_TIMED_OUT, n -> commit("group-" + n, 0));
 
         assertThat(join("new")).isEqualTo(COORDINATOR_LOAD_IN_PROGRESS);
         assertThat(coordinator
@@ -80,14 +80,14 @@ class ClassicMemoryTest {
     void aGroupThatLeaksMembersLeavesRoomForTheMembersOfOthers() {
         assertThat(commit("steady", 0)).isEqualTo(Errors.NONE);
 
-        assertThat(countUntilRefused(n -> join("leaking"))).isPositive();
+        assertThat(countUntilRefused(COORDINATOR_LOAD_IN_PROGRESS, n -> join("leaking"))).isPositive();
 
         assertThat(join("steady")).isEqualTo(Errors.MEMBER_ID_REQUIRED);
     }
 
     @Test
     void atTheCeilingOnlyKnownOffsetsAreCommitted() {
-        assertThat(countUntilRefused(n -> commit("wide", n))).isPositive();
+        assertThat(countUntilRefused(Errors.REQUEST_TIMED_OUT, n -> commit("wide", n))).isPositive();
 
         assertThat(budget().usedBytes()).hasValueBetween(MAX_BYTES * 3L / 2, MAX_BYTES * 2L);
         assertThat(commit("wide", 0)).isEqualTo(Errors.NONE);
@@ -95,13 +95,13 @@ class ClassicMemoryTest {
 
     @Test
     void aCoordinatorServesInheritedGroupsThatDoNotFitAndReleasesThemWhenItResigns() throws Exception {
-        int groups = countUntilRefused(n -> commit("group-" + n, 0));
+        int groups = countUntilRefused(Errors.REQUEST_TIMED_OUT, n -> commit("group-" + n, 0));
         coordinator.close();
         coordinate(MAX_BYTES / 10);
 
         assertThat(IntStream.range(0, groups)).allMatch(n -> commit("group-" + n, 0) == Errors.NONE);
         assertThat(join("group-0")).isEqualTo(Errors.MEMBER_ID_REQUIRED);
-        assertThat(commit("new", 0)).isEqualTo(COORDINATOR_LOAD_IN_PROGRESS);
+        assertThat(commit("new", 0)).as("an error that Sarama reports").isEqualTo(Errors.REQUEST_TIMED_OUT);
 
         coordinator.onResigned(ID, OptionalInt.of(2));
         await().until(() ->
@@ -133,9 +133,9 @@ class ClassicMemoryTest {
         return coordinator.budgets().getLast();
     }
 
-    private static int countUntilRefused(IntFunction<Errors> request) {
+    private static int countUntilRefused(Errors refusal, IntFunction<Errors> request) {
         return IntStream.range(0, 1_000)
-                .filter(n -> request.apply(n) == COORDINATOR_LOAD_IN_PROGRESS)
+                .filter(n -> request.apply(n) == refusal)
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("No request was refused"));
     }

@@ -180,7 +180,7 @@ class GroupRoleChangesTest {
         groups.expire(SteppedGroups.COMMIT_TIMEOUT_MS);
         assertThat(now(large)).isEqualTo(Errors.REQUEST_TIMED_OUT);
 
-        assertThat(now(groups.commit(COMMITTING, 0, 2))).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(now(groups.commit(COMMITTING, 0, 2))).isEqualTo(Errors.REQUEST_TIMED_OUT);
 
         groups.replicate();
         var later = groups.commit(COMMITTING, 0, 3);
@@ -194,6 +194,6 @@ class GroupRoleChangesTest {
             assertThat(groups.commit(COMMITTING, 0, write)).isNotDone();
         }
 
-        assertThat(now(groups.commit(COMMITTING, 0, 0))).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(now(groups.commit(COMMITTING, 0, 0))).isEqualTo(Errors.REQUEST_TIMED_OUT);
     }
 }

@@ -32,7 +32,6 @@ record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred,
     /** Older clients do not know KAFKA_STORAGE_ERROR. */
     private static final short FIRST_WITH_STORAGE_ERROR = 6;
 
-    private static final short FIRST_WITH_OFFSET_NOT_AVAILABLE = 11;
     private static final short FIRST_WITH_TAGS = 12;
 
     /**
@@ -92,6 +91,13 @@ record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred,
                             : LogView.of(partition, log, leaderEpoch, params.isolation, info));
         } catch (ApiException e) {
             Errors error = Errors.forException(e);
+            boolean cannotServe = error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.KAFKA_STORAGE_ERROR;
+            OptionalInt leader = cannotServe && isConsuming(params, wanted)
+                    ? preferred.leaderToReturnTo(id.topicPartition(), params, context.brokerId())
+                    : OptionalInt.empty();
+            if (leader.isPresent()) {
+                return returned(id, leader.getAsInt());
+            }
             boolean unknown = error == Errors.KAFKA_STORAGE_ERROR && params.requestVersion < FIRST_WITH_STORAGE_ERROR;
             return failed(id, unknown ? Errors.NOT_LEADER_OR_FOLLOWER : error);
         } catch (RuntimeException e) {
@@ -111,7 +117,11 @@ record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred,
         return params.isFromConsumer() && params.replicaId != FetchRequest.DEBUGGING_CONSUMER_ID && !asksForEpochEnd;
     }
 
-    /** A withheld partition lets the fetch wait. The consumer gets the error only if the wait ends too early. */
+    /**
+     * A withheld partition lets the fetch wait. If the wait ends first, the partition has no records and no error,
+     * because KafkaJS discards a whole response for one error. Its end offsets are the awaited ones: the present ones
+     * would go back, and the consumer's position could make it believe that it has read everything.
+     */
     private Optional<Read> withhold(
             Partition partition,
             FetchParams params,
@@ -126,11 +136,14 @@ record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred,
             if (highWatermark >= awaited) {
                 return Optional.empty();
             }
-            Errors error = params.requestVersion < FIRST_WITH_OFFSET_NOT_AVAILABLE
-                    ? Errors.NOT_LEADER_OR_FOLLOWER
-                    : Errors.OFFSET_NOT_AVAILABLE;
+            long stable =
+                    Math.min(awaited, log.producers().firstUndecidedOffset().orElse(awaited));
+            long start = log.logStartOffset();
             return Optional.of(new Read(
-                    failed(id, error).data(),
+                    empty(id)
+                            .setHighWatermark(awaited)
+                            .setLastStableOffset(Math.max(start, stable))
+                            .setLogStartOffset(start),
                     LogView.awaiting(partition, log, partition.leaderEpoch(), highWatermark, awaited)));
         });
     }
@@ -172,6 +185,12 @@ record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred,
                         .setLogStartOffset(offsets.logStartOffset)
                         .setPreferredReadReplica(replica),
                 null);
+    }
+
+    /** A referral to the leader has no offsets, since this broker's are stale or gone. */
+    private static Read returned(TopicIdPartition id, int leader) {
+        return new Read(
+                empty(id).setHighWatermark(FetchResponse.INVALID_HIGH_WATERMARK).setPreferredReadReplica(leader), null);
     }
 
     private static Read failed(TopicIdPartition id, Errors error) {

@@ -168,7 +168,6 @@ final class FetchSlot implements FetchWatchers.Watcher {
     /** Whether the response has to include what the last read found. */
     boolean hasNews() {
         return view == null
-                || view.withheld()
                 || bytes() > 0
                 || sentHighWatermark != data.highWatermark()
                 || sentLogStartOffset != data.logStartOffset();

@@ -6,11 +6,13 @@ import io.regent.broker.replica.FollowerState;
 import io.regent.broker.replica.LeaderState;
 import io.regent.broker.replica.Partition;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.replica.ClientMetadata;
 import org.apache.kafka.common.replica.PartitionView;
@@ -36,11 +38,16 @@ public record PreferredReadReplica(Optional<ReplicaSelector> selector, MetadataC
                 leader.get().log().logEndOffset(),
                 0);
         Set<ReplicaView> all = new HashSet<>(Set.of(leaderView));
+        // A follower goes by the announced ISR, and would send the consumer straight back until that includes it.
+        List<Integer> announcedIsr = metadata.current()
+                .partition(partition.topicPartition())
+                .map(metadata.current()::aliveIsr)
+                .orElse(List.of());
         for (Map.Entry<Integer, FollowerState> entry : partition.followers().entrySet()) {
             FollowerState state = entry.getValue();
             // Outside the ISR a replica may lag forever, and the consumer with it.
             if (partition.isr().contains(entry.getKey())
-                    && metadata.current().isAlive(entry.getKey())
+                    && announcedIsr.contains(entry.getKey())
                     && state.endOffsetValue() >= fetchOffset
                     && state.logStartOffset() <= fetchOffset) {
                 all.add(new View(node(entry.getKey(), client), state.endOffsetValue(), nowMs - state.lastCaughtUpMs()));
@@ -52,6 +59,27 @@ public record PreferredReadReplica(Optional<ReplicaSelector> selector, MetadataC
                 .filter(chosen -> !chosen.endpoint().isEmpty() && !chosen.equals(leaderView))
                 .map(chosen -> OptionalInt.of(chosen.endpoint().id()))
                 .orElse(OptionalInt.empty());
+    }
+
+    /**
+     * The leader to name, in place of an error, to a consumer that this broker cannot serve. After an error, KafkaJS
+     * and librdkafka 2.0 stay with the replica to which a selector has sent them. Consumers without a rack get the
+     * error and refresh their metadata, because a referral would tie KafkaJS to that leader even after its death.
+     */
+    OptionalInt leaderToReturnTo(TopicPartition partition, FetchParams params, int brokerId) {
+        if (selector.isEmpty()
+                || params.clientMetadata
+                        .filter(client -> !client.rackId().isEmpty())
+                        .isEmpty()) {
+            return OptionalInt.empty();
+        }
+        MetadataSnapshot now = metadata.current();
+        // A member of the ISR will soon serve or leave it. Until then, the leader would send the consumer back.
+        return now.partition(partition).stream()
+                .filter(announced -> !announced.isr().contains(brokerId))
+                .mapToInt(announced -> announced.leader())
+                .filter(now::isAlive)
+                .findAny();
     }
 
     private Node node(int brokerId, ClientMetadata client) {

@@ -15,18 +15,19 @@ record StaleWatermarks(PartitionContext context) {
     private static final long MAX_TAKEOVER_MS = 5_000;
 
     /**
-     * Returns the offset that the high watermark must reach before a consumer at this position gets a response.
+     * Returns the offset that the high watermark must reach before a consumer at this position gets records.
      *
      * @throws org.apache.kafka.common.errors.NotLeaderOrFollowerException if the consumer should look for the leader
      */
     long awaitedOffset(Partition partition, PartitionLog log, long position, long nowMs) {
         Optional<LeaderState> leader = partition.leaderState();
-        if (leader.isEmpty() && !partition.hasCaughtUp()) {
+        // A follower outside the ISR may have stopped copying, and its consumers would starve without an error.
+        if (leader.isEmpty() && (!partition.hasCaughtUp() || isOutsideIsr(partition))) {
             throw partition.notLeader();
         }
         if (position > log.logEndOffset()) {
             // Only a replica with all committed records may declare a position out of range.
-            if (leader.isPresent() ? partition.isFenced() : isOutsideIsr(partition)) {
+            if (leader.isPresent() && partition.isFenced()) {
                 throw partition.notLeader();
             }
             return 0;

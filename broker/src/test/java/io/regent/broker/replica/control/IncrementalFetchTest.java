@@ -126,8 +126,8 @@ class IncrementalFetchTest {
                             .read(params, at(offset), new PartitionReader.Limits(1 << 20, true));
                     all.put(
                             partition,
-                            params.isFromConsumer() && isTakingOver(partition)
-                                    ? new Known(Errors.OFFSET_NOT_AVAILABLE, -1, -1, 0)
+                            params.isFromConsumer() && read.highWatermark < takeoverEnd(partition)
+                                    ? new Known(Errors.NONE, takeoverEnd(partition), read.logStartOffset, 0)
                                     : new Known(
                                             Errors.NONE,
                                             read.highWatermark,
@@ -141,13 +141,13 @@ class IncrementalFetchTest {
         }
     }
 
-    private boolean isTakingOver(int partition) {
+    private long takeoverEnd(int partition) {
         return broker.replicas
                 .partitions()
                 .require(id(partition))
                 .leaderState()
-                .filter(led -> led.log().highWatermark() < led.takeover().endOffset())
-                .isPresent();
+                .map(led -> led.takeover().endOffset())
+                .orElse(0L);
     }
 
     @BeforeEach

@@ -80,14 +80,16 @@ class ClassicMemoryTest {
     void aGroupThatLeaksMembersLeavesRoomForTheMembersOfOthers() {
         assertThat(commit("steady", 0)).isEqualTo(Errors.NONE);
 
-        assertThat(countUntilRefused(COORDINATOR_LOAD_IN_PROGRESS, n -> join("leaking"))).isPositive();
+        assertThat(countUntilRefused(COORDINATOR_LOAD_IN_PROGRESS, n -> join("leaking")))
+                .isPositive();
 
         assertThat(join("steady")).isEqualTo(Errors.MEMBER_ID_REQUIRED);
     }
 
     @Test
     void atTheCeilingOnlyKnownOffsetsAreCommitted() {
-        assertThat(countUntilRefused(Errors.REQUEST_TIMED_OUT, n -> commit("wide", n))).isPositive();
+        assertThat(countUntilRefused(Errors.REQUEST_TIMED_OUT, n -> commit("wide", n)))
+                .isPositive();
 
         assertThat(budget().usedBytes()).hasValueBetween(MAX_BYTES * 3L / 2, MAX_BYTES * 2L);
         assertThat(commit("wide", 0)).isEqualTo(Errors.NONE);

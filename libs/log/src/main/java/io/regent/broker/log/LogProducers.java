@@ -1,6 +1,7 @@
 package io.regent.broker.log;
 
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
@@ -37,6 +38,13 @@ public final class LogProducers {
         synchronized (lock) {
             ProducerStateEntry entry = producers.activeProducers().get(producerId);
             return entry != null && entry.currentTxnFirstOffset().isPresent();
+        }
+    }
+
+    /** The first offset of the oldest transaction that has no marker in this log. */
+    public OptionalLong firstUndecidedOffset() {
+        synchronized (lock) {
+            return producers.firstUndecidedOffset();
         }
     }
 

@@ -16,13 +16,9 @@ import java.util.TreeSet;
  * @param drained brokers that get no new replicas
  * @param leftMaintenance the drained brokers that have left maintenance. They are recorded so that repeating the
  *     command to leave maintenance does not end their drain
- * @param shortOfSpace the brokers that have marked themselves because a disk has reached its reserve
  */
 public record BrokerMarks(
-        SortedMap<Integer, Long> maintenance,
-        SortedSet<Integer> drained,
-        SortedSet<Integer> leftMaintenance,
-        SortedSet<Integer> shortOfSpace) {
+        SortedMap<Integer, Long> maintenance, SortedSet<Integer> drained, SortedSet<Integer> leftMaintenance) {
 
     public static final BrokerMarks NONE = new BrokerMarks(new TreeMap<>(), new TreeSet<>());
 
@@ -30,11 +26,10 @@ public record BrokerMarks(
         maintenance = Collections.unmodifiableSortedMap(new TreeMap<>(maintenance));
         drained = Collections.unmodifiableSortedSet(new TreeSet<>(drained));
         leftMaintenance = Collections.unmodifiableSortedSet(new TreeSet<>(Sets.intersection(leftMaintenance, drained)));
-        shortOfSpace = Collections.unmodifiableSortedSet(new TreeSet<>(shortOfSpace));
     }
 
     public BrokerMarks(SortedMap<Integer, Long> maintenance, SortedSet<Integer> drained) {
-        this(maintenance, drained, new TreeSet<>(), new TreeSet<>());
+        this(maintenance, drained, new TreeSet<>());
     }
 
     public boolean isInMaintenance(int brokerId) {
@@ -45,28 +40,18 @@ public record BrokerMarks(
         return drained.contains(brokerId);
     }
 
-    /** Whether the broker leads only where no other member of the ISR can. */
-    public boolean leadsLast(int brokerId) {
-        return isInMaintenance(brokerId) || (!shortOfSpace.isEmpty() && shortOfSpace.contains(brokerId));
-    }
-
-    /** The brokers of which {@link #leadsLast} holds. */
-    public Set<Integer> leadingLast() {
-        return Sets.union(maintenance.keySet(), shortOfSpace);
-    }
-
     /** The replicas in the order in which they should lead. */
     public Replicas leaderOrder(Replicas replicas) {
-        return maintenance.isEmpty() && shortOfSpace.isEmpty()
+        return maintenance.isEmpty()
                 ? replicas
-                : replicas.filter(id -> !leadsLast(id)).union(replicas);
+                : replicas.filter(id -> !isInMaintenance(id)).union(replicas);
     }
 
     /** Marks these brokers as in maintenance. A broker that is already marked keeps its original timestamp. */
     public BrokerMarks withMaintenance(Set<Integer> brokerIds, long nowMs) {
         SortedMap<Integer, Long> next = new TreeMap<>(maintenance);
         brokerIds.forEach(id -> next.putIfAbsent(id, nowMs));
-        return new BrokerMarks(next, drained, leftMaintenance, shortOfSpace);
+        return new BrokerMarks(next, drained, leftMaintenance);
     }
 
     public BrokerMarks withoutMaintenance(Set<Integer> brokerIds) {
@@ -75,25 +60,18 @@ public record BrokerMarks(
         return new BrokerMarks(
                 next,
                 drained,
-                new TreeSet<>(Sets.union(leftMaintenance, Sets.intersection(brokerIds, maintenance.keySet()))),
-                shortOfSpace);
+                new TreeSet<>(Sets.union(leftMaintenance, Sets.intersection(brokerIds, maintenance.keySet()))));
     }
 
     public BrokerMarks withDrained(Set<Integer> brokerIds) {
         SortedSet<Integer> next = new TreeSet<>(drained);
         next.addAll(brokerIds);
-        return new BrokerMarks(maintenance, next, leftMaintenance, shortOfSpace);
+        return new BrokerMarks(maintenance, next, leftMaintenance);
     }
 
     public BrokerMarks withoutDrained(Set<Integer> brokerIds) {
         SortedSet<Integer> next = new TreeSet<>(drained);
         next.removeAll(brokerIds);
-        return new BrokerMarks(maintenance, next, leftMaintenance, shortOfSpace);
-    }
-
-    public BrokerMarks withShortage(int brokerId, boolean isShort) {
-        Set<Integer> next =
-                isShort ? Sets.union(shortOfSpace, Set.of(brokerId)) : Sets.difference(shortOfSpace, Set.of(brokerId));
-        return new BrokerMarks(maintenance, drained, leftMaintenance, new TreeSet<>(next));
+        return new BrokerMarks(maintenance, next, leftMaintenance);
     }
 }

@@ -18,8 +18,8 @@ import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.cluster.InitialState;
 import io.regent.broker.cluster.LogDirFailureNotifier;
 import io.regent.broker.cluster.NodeClock;
+import io.regent.broker.cluster.OldShortageMarks;
 import io.regent.broker.cluster.PeerClocks;
-import io.regent.broker.cluster.ShortageMarks;
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.broker.cluster.ZooKeeperReachability;
 import io.regent.broker.cluster.controller.ControlledShutdownRequester;
@@ -833,14 +833,15 @@ public final class BrokerAssembly {
             return;
         }
         DiskReserve reserve = storage.logs().reserve();
-        ShortageMarks marks = parts.keep(
-                "marks of shortages",
-                new ShortageMarks(self.id(), self.cluster().session(), reserve::isShort, replicas::setShortBrokers));
-        reserve.onChange(marks::publish);
-        marks.start();
+        OldShortageMarks oldMarks = new OldShortageMarks();
+        reserve.onChange(replicas::relieveShortage);
         Runnable check = () -> {
             reserve.check();
-            marks.publish();
+            if (reserve.isShort()) {
+                replicas.relieveShortage();
+            } else {
+                oldMarks.removeOnce(self.cluster().session(), self.id());
+            }
             if (replicas.pollEndOfShortage()) {
                 // The controller responds by sending all roles again.
                 new LogDirFailureNotifier(self.cluster().session(), self.id()).announce();

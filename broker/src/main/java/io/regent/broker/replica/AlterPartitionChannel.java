@@ -15,8 +15,18 @@ public interface AlterPartitionChannel {
      * A proposed ISR.
      *
      * @param partitionEpoch the one that the proposal is based on
+     * @param successors the members that can take over if the leader resigns, and otherwise none
      */
-    record Proposal(TopicIdPartition partition, int leaderEpoch, int partitionEpoch, List<Member> isr) {}
+    record Proposal(
+            TopicIdPartition partition,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Member> isr,
+            Set<Integer> successors) {
+        public Proposal(TopicIdPartition partition, int leaderEpoch, int partitionEpoch, List<Member> isr) {
+            this(partition, leaderEpoch, partitionEpoch, isr, Set.of());
+        }
+    }
 
     /** @param brokerEpoch the czxid of the broker's registration; -1 when not known */
     record Member(int brokerId, long brokerEpoch) {}

@@ -67,7 +67,7 @@ final class IsrProposals {
     void maybeExpand(LeaderState leader, int follower) {
         if (mayJoin(leader, follower)) {
             underWriteLock(() -> mayJoin(leader, follower) && leader.isr() instanceof IsrState.Committed committed
-                            ? Optional.of(prepare(leader, committed.expandBy(follower)))
+                            ? Optional.of(prepare(leader, committed.expandBy(follower), Set.of()))
                             : Optional.<Sent>empty())
                     .ifPresent(this::send);
         }
@@ -105,8 +105,16 @@ final class IsrProposals {
         maybeShrink(leader, "are cut off from this broker", () -> leader.cutOffMembers(peers, sinceMs));
     }
 
-    void maybeRemoveShort(LeaderState leader) {
+    /** Removes the followers that have stopped copying, and resigns if this leader's own disk is short of space. */
+    void relieveShortage(LeaderState leader) {
         maybeShrink(leader, "are short of disk space", leader::stoppedShortMembers);
+        Set<Integer> successors = leader.successors();
+        if (!successors.isEmpty() && leader.mayResign()) {
+            underWriteLock(() -> leader.mayResign()
+                            ? Optional.of(prepare(leader, leader.resign(), successors))
+                            : Optional.<Sent>empty())
+                    .ifPresent(this::send);
+        }
     }
 
     /**
@@ -131,10 +139,10 @@ final class IsrProposals {
                 reason,
                 leader.log().logEndOffset(),
                 leader.log().highWatermark());
-        return Optional.of(prepare(leader, committed.shrinkBy(leaving)));
+        return Optional.of(prepare(leader, committed.shrinkBy(leaving), Set.of()));
     }
 
-    private Sent prepare(LeaderState leader, IsrState.Pending change) {
+    private Sent prepare(LeaderState leader, IsrState.Pending change, Set<Integer> successors) {
         leader.propose(change);
         Uuid topicId = leader.log().topicId().orElse(Uuid.ZERO_UUID);
         Proposal proposal = new Proposal(
@@ -143,7 +151,8 @@ final class IsrProposals {
                 leader.partitionEpoch(),
                 change.proposed().stream()
                         .map(id -> new Member(id, brokerEpoch(leader, id)))
-                        .toList());
+                        .toList(),
+                successors);
         return new Sent(leader, change, proposal, 0);
     }
 
@@ -197,7 +206,7 @@ final class IsrProposals {
 
     /** Every restart expands the ISRs of all partitions, and the controller logs those changes already. */
     private static Level levelOf(Sent sent) {
-        return sent.change instanceof IsrState.PendingExpand ? Level.DEBUG : Level.INFO;
+        return sent.change.proposed().containsAll(sent.change.isr()) ? Level.DEBUG : Level.INFO;
     }
 
     private void completeIf(boolean raised) {

@@ -1,5 +1,6 @@
 package io.regent.broker.replica;
 
+import com.google.common.collect.Sets;
 import io.regent.broker.log.DiskFullException;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SpaceLevel;
@@ -36,6 +37,9 @@ public final class LeaderState implements WriteRefusal.Leader {
     /** A follower that is short of disk space and has lagged for this long has stopped copying. */
     private static final long SHORT_LAG_MS = 500;
 
+    /** How long a leader waits before it repeats a resignation that had no effect. */
+    private static final long RESIGN_AGAIN_MS = 5_000;
+
     /** How a leader epoch begins. */
     record Start(int leaderEpoch, long epochStartOffset, int partitionEpoch, Set<Integer> isr) {
         /**
@@ -57,6 +61,10 @@ public final class LeaderState implements WriteRefusal.Leader {
     private final int ledSince;
     private final Takeover takeover;
     private final ConcurrentHashMap<Integer, FollowerState> followers = new ConcurrentHashMap<>();
+    /** Whether the disk is short of space, for each follower that has fetched in this epoch. */
+    private final Map<Integer, Boolean> reportedShort = new ConcurrentHashMap<>();
+
+    private volatile long nextResignationMs = Long.MIN_VALUE;
     private volatile IsrState isr;
     private volatile int partitionEpoch;
     private volatile boolean retired;
@@ -205,8 +213,7 @@ public final class LeaderState implements WriteRefusal.Leader {
 
     @Override
     public boolean lacksSpace() {
-        return log.space().is(SpaceLevel.SHORT)
-                || context.shortBrokers().get().stopProducers(context.brokerId(), isr.isr(), minIsr());
+        return log.space().is(SpaceLevel.SHORT) || shortReplicas().stopProducers();
     }
 
     @Override
@@ -239,6 +246,7 @@ public final class LeaderState implements WriteRefusal.Leader {
     /** Whether a follower may join the ISR once it is in sync. The controller refuses one that is shutting down. */
     boolean isEligible(int follower) {
         return isAlive(follower)
+                && !isStoppedAndSpare(follower)
                 && !context.unreliablePeers().get().keepsOut(follower, isr.isr(), minIsr(), this::keepsUp);
     }
 
@@ -263,14 +271,49 @@ public final class LeaderState implements WriteRefusal.Leader {
 
     /** The members that lag for lack of disk space, if the others suffice. */
     Set<Integer> stoppedShortMembers() {
-        long nowMs = context.time().milliseconds();
-        return context.shortBrokers()
-                .get()
-                .removable(
+        return Set.copyOf(Sets.filter(isr.isr(), this::isStoppedAndSpare));
+    }
+
+    private boolean isStoppedAndSpare(int follower) {
+        return reportedShort.getOrDefault(follower, false)
+                && shortReplicas().othersSuffice()
+                && !follower(follower)
+                        .isCaughtUp(log.logEndOffset(), context.time().milliseconds(), SHORT_LAG_MS);
+    }
+
+    void reportSpace(int follower, boolean isShort) {
+        reportedShort.put(follower, isShort);
+    }
+
+    boolean isShort(int replica) {
+        return replica == context.brokerId()
+                ? log.space().is(SpaceLevel.SHORT)
+                : reportedShort.getOrDefault(replica, false);
+    }
+
+    ShortReplicas shortReplicas() {
+        Set<Integer> members = isr.isr();
+        return new ShortReplicas(Sets.filter(members, this::isShort), members.size(), minIsr());
+    }
+
+    /** The members that would accept what this short leader refuses. Each has all records, even those with acks=1. */
+    Set<Integer> successors() {
+        return isShort(context.brokerId()) && !shortReplicas().stopProducers()
+                ? Set.copyOf(Sets.filter(
                         isr.isr(),
-                        minIsr(),
-                        id -> id != context.brokerId()
-                                && !follower(id).isCaughtUp(log.logEndOffset(), nowMs, SHORT_LAG_MS));
+                        id -> !reportedShort.getOrDefault(id, true)
+                                && follower(id).endOffsetValue() == log.logEndOffset()))
+                : Set.of();
+    }
+
+    boolean mayResign() {
+        return !retired && !isr.isInFlight() && context.time().milliseconds() >= nextResignationMs;
+    }
+
+    /** Under the write lock: returns the change for a resignation, which keeps all members. */
+    IsrState.Pending resign() {
+        nextResignationMs = context.time().milliseconds() + RESIGN_AGAIN_MS;
+        return new IsrState.Committed(isr.isr()).shrinkBy(Set.of());
     }
 
     private FollowerState follower(int id) {

@@ -472,11 +472,29 @@ public final class Partition {
     }
 
     /**
-     * Proposes to remove followers from the ISR that have stopped copying for lack of disk space, if this broker leads.
+     * Records whether a fetching follower's disk is short of space. A follower that has stopped copying still repeats
+     * its fetch, so its removal needs no timer.
+     *
+     * @return whether the follower is short, and the ISR cannot spare it
      */
-    public void maybeRemoveShortFollowers() {
-        leader.ifPresent(isrChanges::maybeRemoveShort);
-        // A follower that has just left may have counted as about to join again.
+    public boolean reportSpace(int follower, boolean isShort) {
+        LeaderState state = leader.orElse(null);
+        if (state == null) {
+            return false;
+        }
+        state.reportSpace(follower, isShort);
+        if (isShort || state.isShort(context.brokerId())) {
+            relieveShortage();
+        }
+        return isShort
+                && state.isr().isr().contains(follower)
+                && !state.shortReplicas().othersSuffice();
+    }
+
+    /** Lets the members with disk space continue without the others, if this broker leads. */
+    public void relieveShortage() {
+        leader.ifPresent(isrChanges::relieveShortage);
+        // A follower that has stopped copying may have counted as about to join the ISR.
         maybeIncrementHighWatermark();
     }
 

@@ -6,7 +6,6 @@ import io.regent.common.MonotonicTime;
 import io.regent.controller.loop.port.UnreliablePeers;
 import io.regent.metadata.PartitionId;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -25,7 +24,7 @@ public record PartitionContext(
         LongSupplier brokerEpoch,
         Fence fence,
         Supplier<UnreliablePeers> unreliablePeers,
-        AtomicReference<ShortBrokers> shortBrokers,
+
         DelayedOperations operations,
         ReplicaMetrics metrics,
         TopicTraffic traffic,

@@ -96,7 +96,7 @@ public final class ReplicaMetrics implements AutoCloseable {
     void isrChanged(IsrState.Pending change) {
         switch (change) {
             case IsrState.PendingExpand expand -> expands.mark();
-            case IsrState.PendingShrink shrink -> shrinks.mark();
+            case IsrState.PendingShrink shrink -> shrinks.mark(shrink.isr().equals(shrink.proposed()) ? 0 : 1);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.regent.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -187,6 +188,40 @@ class FullDiskIT {
             invoices.stopAndVerify();
         }
         assertNoDirectoryFailed();
+    }
+
+    @Test
+    @Order(4)
+    void aShortageConcernsOnlyThePartitionsOnItsDisk() throws Exception {
+        cluster.create(ItCluster.placed("clicks", List.of(BROKERS)));
+        for (int broker : List.of(2, 3)) {
+            cluster.shutDown(broker);
+            cluster.configure(broker, "log.dirs=" + diskOf(broker) + "," + directory.resolve("large-" + broker));
+            // A third of the reserve stays free.
+            Files.write(
+                    diskOf(broker).resolve("more"),
+                    new byte[(int) diskOf(broker).toFile().getUsableSpace() - (2 << 20)]);
+        }
+        cluster.restore();
+        cluster.awaitIsr("clicks", 3);
+        // New logs go to the directories that have room.
+        cluster.create(ItCluster.placed("elsewhere", REPLICAS));
+
+        try (var careless = producer(Map.of("enable.idempotence", "false", "retries", "0"));
+                var patient = producer(Map.of("delivery.timeout.ms", "30000"))) {
+            assertThatThrownBy(() -> careless.send(new ProducerRecord<>("clicks", new byte[1]))
+                            .get())
+                    .hasCauseInstanceOf(NotEnoughReplicasException.class);
+            for (int partition = 0; partition < REPLICAS.size(); partition++) {
+                patient.send(new ProducerRecord<>("elsewhere", partition, null, new byte[1]))
+                        .get();
+                assertThat(cluster.leaderOf("elsewhere", partition))
+                        .isEqualTo(REPLICAS.get(partition).getFirst());
+            }
+
+            Files.delete(diskOf(2).resolve("more"));
+            patient.send(new ProducerRecord<>("clicks", new byte[1])).get();
+        }
     }
 
     /** Writes until no more than this is free, or the reserve refuses a record. */

@@ -2,13 +2,15 @@ package io.regent.metadata.znode;
 
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.Replicas;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /**
- * {@code /regent/marks}: the brokers that are in maintenance, drained or short of disk space. Commands and brokers
- * write it, with a check of its version.
+ * {@code /regent/marks}: the brokers that are in maintenance or drained. Commands write it, with a check of its
+ * version.
  */
 public final class BrokerMarksZnode {
     public static final String PATH = "/regent/marks";
@@ -18,6 +20,10 @@ public final class BrokerMarksZnode {
     private BrokerMarksZnode() {}
 
     public static byte[] encode(BrokerMarks marks) {
+        return encode(marks, Replicas.of());
+    }
+
+    private static byte[] encode(BrokerMarks marks, Replicas shortOfSpace) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
             JsonFields.writeObjects(json, "maintenance", marks.maintenance().entrySet(), mark -> {
@@ -28,8 +34,8 @@ public final class BrokerMarksZnode {
             if (!marks.leftMaintenance().isEmpty()) {
                 JsonFields.write(json, "left_maintenance", Replicas.of(marks.leftMaintenance()));
             }
-            if (!marks.shortOfSpace().isEmpty()) {
-                JsonFields.write(json, "short_of_space", Replicas.of(marks.shortOfSpace()));
+            if (!shortOfSpace.isEmpty()) {
+                JsonFields.write(json, "short_of_space", shortOfSpace);
             }
         });
     }
@@ -43,7 +49,18 @@ public final class BrokerMarksZnode {
         return new BrokerMarks(
                 maintenance,
                 tree.ids("drained"),
-                tree.has("left_maintenance") ? tree.ids("left_maintenance") : new TreeSet<>(),
-                tree.has("short_of_space") ? tree.ids("short_of_space") : new TreeSet<>());
+                tree.has("left_maintenance") ? tree.ids("left_maintenance") : new TreeSet<>());
+    }
+
+    /** Filters the field that only Regent 1.0.0 uses. The result is empty if there is nothing to remove. */
+    public static Optional<byte[]> retainShortages(byte[] data, IntPredicate keep) {
+        try {
+            Replicas marked = Replicas.of(Tree.read(PATH, data, FORMAT_VERSION).ids("short_of_space"));
+            return marked.stream().allMatch(keep)
+                    ? Optional.empty()
+                    : Optional.of(encode(decode(data), marked.filter(keep)));
+        } catch (BadZnodeException absentOrInvalid) {
+            return Optional.empty();
+        }
     }
 }

@@ -197,7 +197,7 @@ final class HandoverPacer {
 
     /** A broker in maintenance may have become a leader, or one of its partitions may have gained a successor. */
     private void checkMaintenanceSoon() {
-        if (isMaintenanceCheckPending || image.marks().leadingLast().isEmpty()) {
+        if (isMaintenanceCheckPending || image.marks().maintenance().isEmpty()) {
             return;
         }
         isMaintenanceCheckPending = true;

@@ -502,7 +502,8 @@ public final class Scenario {
                 words.number("partitionEpoch", 0),
                 words.replicas("isr"),
                 words.contains("recovering") ? LeaderRecovery.RECOVERING : LeaderRecovery.RECOVERED,
-                brokerEpochs(words));
+                brokerEpochs(words),
+                words.has("successors") ? words.replicas("successors") : Replicas.of());
     }
 
     /** The broker epochs of the ISR's members as the leader knows them: {@code brokerEpochs=1:11,2:12}. */

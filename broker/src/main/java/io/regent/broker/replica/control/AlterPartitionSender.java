@@ -1,9 +1,11 @@
 package io.regent.broker.replica.control;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.primitives.Ints;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.replica.AlterPartitionChannel;
+import io.regent.broker.replica.ShortageTags;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -145,7 +147,7 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
     }
 
     private static AlterPartitionRequestData.PartitionData partitionData(Proposal proposal) {
-        return new AlterPartitionRequestData.PartitionData()
+        var data = new AlterPartitionRequestData.PartitionData()
                 .setPartitionIndex(proposal.partition().partition())
                 .setLeaderEpoch(proposal.leaderEpoch())
                 .setPartitionEpoch(proposal.partitionEpoch())
@@ -153,6 +155,8 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
                         .map(member ->
                                 new BrokerState().setBrokerId(member.brokerId()).setBrokerEpoch(member.brokerEpoch()))
                         .toList());
+        return ShortageTags.SUCCESSORS.addIf(
+                !proposal.successors().isEmpty(), data, Ints.toArray(proposal.successors()));
     }
 
     private void onResponse(List<Item> batch, Map<Uuid, String> names, ClientResponse response, Throwable failure) {

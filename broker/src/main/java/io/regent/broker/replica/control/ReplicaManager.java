@@ -14,7 +14,6 @@ import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.ReplicaMetrics;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.ReplicationThrottles;
-import io.regent.broker.replica.ShortBrokers;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.WriteObstacles;
 import io.regent.broker.replica.fetcher.FetcherThread;
@@ -36,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -67,7 +65,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaManager.class);
-    private static final long SHORT_FOLLOWER_CHECK_MS = 200;
 
     private final PartitionContext context;
     private final ControllerEpochGuard epochs;
@@ -87,7 +84,6 @@ public final class ReplicaManager implements AutoCloseable {
     private final RecordDeletion recordDeletion;
     private final AtomicBoolean checkpointing = new AtomicBoolean();
     private final Queue<ScheduledFuture<?>> tasks = new ConcurrentLinkedQueue<>();
-    private Optional<ScheduledFuture<?>> shortFollowerChecks = Optional.empty();
 
     /**
      * What replication needs of the rest of the broker.
@@ -122,7 +118,6 @@ public final class ReplicaManager implements AutoCloseable {
                 environment.brokerEpoch(),
                 environment.fence(),
                 environment.unreliablePeers(),
-                new AtomicReference<>(ShortBrokers.NONE),
                 new DelayedOperations(),
                 new ReplicaMetrics(environment.scheduler()),
                 environment.traffic(),
@@ -183,24 +178,9 @@ public final class ReplicaManager implements AutoCloseable {
         control.prepareShutdown();
     }
 
-    /**
-     * Takes note of the brokers that are short of disk space. Only while there are any, it checks whether they hold
-     * writes up.
-     */
-    public synchronized void setShortBrokers(Set<Integer> ids) {
-        context.shortBrokers().set(new ShortBrokers(ids));
-        shortFollowerChecks.ifPresent(task -> {
-            task.cancel(false);
-            tasks.remove(task);
-        });
-        shortFollowerChecks = ids.isEmpty()
-                ? Optional.empty()
-                : Optional.of(scheduler.schedule(
-                        "short-followers",
-                        () -> forEachLed(Partition::maybeRemoveShortFollowers),
-                        0,
-                        SHORT_FOLLOWER_CHECK_MS));
-        shortFollowerChecks.ifPresent(tasks::add);
+    /** Must be called while a disk is short of space, because fetch sessions skip partitions without new records. */
+    public void relieveShortage() {
+        forEachLed(Partition::relieveShortage);
     }
 
     /**

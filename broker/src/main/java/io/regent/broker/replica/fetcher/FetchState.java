@@ -48,13 +48,14 @@ record FetchState(
         return leaderEpoch == target.leaderEpoch() && topicId.equals(target.topicId());
     }
 
-    FollowerSession.Position position(long logStartOffset) {
+    FollowerSession.Position position(long logStartOffset, boolean isShort) {
         return new FollowerSession.Position(
                 topicId.orElse(Uuid.ZERO_UUID),
                 leaderEpoch,
                 offset,
                 lastFetchedEpoch.orElse(RecordBatch.NO_PARTITION_LEADER_EPOCH),
-                logStartOffset);
+                logStartOffset,
+                isShort);
     }
 
     /** Whether the leader has, or may have, records that consumers see and this follower lacks. */

@@ -2,7 +2,9 @@ package io.regent.broker.replica.fetcher;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import io.regent.broker.log.DiskSpace;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.SpaceLevel;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.ReplicationThrottles;
 import java.util.Comparator;
@@ -88,6 +90,9 @@ final class FollowedPartitions {
     /** The cached lag of each partition; empty when the cache is out of date. */
     private Optional<ImmutableMap<TopicPartition, Long>> lags = Optional.empty();
 
+    /** Whether each disk was short of space when its partitions were last reported to the leader. */
+    private final Map<DiskSpace, Boolean> reportedShort = new HashMap<>();
+
     private long added;
     private long logStartsDueMs;
 
@@ -142,7 +147,9 @@ final class FollowedPartitions {
         if (!saving.isEmpty()) {
             List.copyOf(saving).forEach(this::fetch);
         }
-        if (nowMs >= logStartsDueMs) {
+        boolean spaceChanged =
+                reportedShort.entrySet().removeIf(disk -> disk.getKey().is(SpaceLevel.SHORT) != disk.getValue());
+        if (spaceChanged || nowMs >= logStartsDueMs) {
             logStartsDueMs = nowMs + LOG_START_CHECK_MS;
             List.copyOf(all.values()).stream()
                     .filter(each -> isRunning(each) && !throttled.contains(each))
@@ -239,7 +246,8 @@ final class FollowedPartitions {
             if (unsaved) {
                 var unused = replication.context().logs().saveLogStart(log.get());
             }
-            session.want(followed.replica.topicPartition(), followed.state.position(savedStart));
+            boolean isShort = reportedShort.computeIfAbsent(log.get().space(), disk -> disk.is(SpaceLevel.SHORT));
+            session.want(followed.replica.topicPartition(), followed.state.position(savedStart, isShort));
         } else {
             remove(followed.replica.topicPartition());
         }

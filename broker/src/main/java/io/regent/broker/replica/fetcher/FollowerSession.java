@@ -1,5 +1,6 @@
 package io.regent.broker.replica.fetcher;
 
+import io.regent.broker.replica.ShortageTags;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,8 +34,10 @@ final class FollowerSession {
      *
      * @param topicId {@link Uuid#ZERO_UUID} if the topic has none
      * @param lastFetchedEpoch -1 if unknown
+     * @param isShort whether the log's disk is short of space
      */
-    record Position(Uuid topicId, int leaderEpoch, long offset, int lastFetchedEpoch, long logStartOffset) {}
+    record Position(
+            Uuid topicId, int leaderEpoch, long offset, int lastFetchedEpoch, long logStartOffset, boolean isShort) {}
 
     /** The part of a response for one partition. */
     record Fetched(TopicPartition partition, PartitionData data) {}
@@ -187,7 +190,8 @@ final class FollowerSession {
         }
         topics.getLast()
                 .partitions()
-                .add(new FetchPartition()
+                .add(ShortageTags.SHORT
+                        .addIf(position.isShort(), new FetchPartition())
                         .setPartition(name.partition())
                         .setCurrentLeaderEpoch(position.leaderEpoch())
                         .setFetchOffset(position.offset())

@@ -7,6 +7,7 @@ import io.regent.broker.log.SpaceLevel;
 import io.regent.broker.replica.CompactionTags;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
+import io.regent.broker.replica.ShortageTags;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -290,7 +291,7 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
             return state.atEndOf(log);
         }
         MemoryRecords records = (MemoryRecords) FetchResponse.recordsOrFail(data);
-        if (records.sizeInBytes() > 0 && !hasRoom(partition, log, records)) {
+        if (records.sizeInBytes() > 0 && !hasRoom(partition, log, records, data)) {
             // The leader's log start still counts, because it frees space and DeleteRecords waits for it.
             ownLog(partition, state)
                     .replicate(
@@ -320,7 +321,8 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
         return state.at(info.lastOffset() + 1, epoch).withLeaderHighWatermark(data.highWatermark());
     }
 
-    private boolean hasRoom(Partition partition, PartitionLog log, MemoryRecords records) {
+    private boolean hasRoom(
+            Partition partition, PartitionLog log, MemoryRecords records, FetchResponseData.PartitionData data) {
         SpaceLevel level = log.space().last().level();
         return switch (level) {
             case AMPLE -> true;
@@ -328,20 +330,20 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
             case LOW ->
                 !isMoving(partition)
                         && (Topic.isInternal(log.topicPartition().topic())
-                                || isNeeded(log)
+                                || ShortageTags.NEEDED.in(data).isPresent()
+                                || isInMinimalIsr(log)
                                 || Iterables.all(records.batches(), RecordBatch::isControlBatch));
             case FULL -> false;
         };
     }
 
-    /** An ISR that cannot do without this member has stopped its producers, so only the records in flight remain. */
-    private boolean isNeeded(PartitionLog log) {
+    /** Kafka's leaders do not say whether they need this follower, but an ISR at its minimum needs every member. */
+    private boolean isInMinimalIsr(PartitionLog log) {
         return context.metadata()
                 .current()
                 .partition(log.topicPartition())
                 .filter(state -> state.isr().contains(context.brokerId()))
-                .filter(state ->
-                        !context.shortBrokers().get().othersSuffice(state.isr(), log.config().minInSyncReplicas))
+                .filter(state -> state.isr().size() <= log.config().minInSyncReplicas)
                 .isPresent();
     }
 

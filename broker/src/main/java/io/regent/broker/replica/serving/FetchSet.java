@@ -3,6 +3,7 @@ package io.regent.broker.replica.serving;
 import io.regent.broker.replica.IdleSpell;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionReader;
+import io.regent.broker.replica.ShortageTags;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -194,6 +195,7 @@ public final class FetchSet {
                 named.partitionMaxBytes(),
                 epoch(named.currentLeaderEpoch()),
                 epoch(named.lastFetchedEpoch()));
+        slot.isShort = ShortageTags.SHORT.in(named).isPresent();
         due.mark(slot);
     }
 
@@ -313,7 +315,12 @@ public final class FetchSet {
             FetchRequest.PartitionData wanted = slot.wanted;
             int maxBytes = (int) Math.max(0, Math.min(wanted.maxBytes, params.maxBytes - bytes));
             var limits = new PartitionReader.Limits(maxBytes, bytes == 0 && !params.hardMaxBytesLimit());
-            slot.take(fetches.reader.read(params, slot.id, wanted, limits, nowMs, idle), params);
+            FetchReader.Read read = fetches.reader.read(params, slot.id, wanted, limits, nowMs, idle);
+            if (params.isFromFollower() && read.view() != null) {
+                boolean needed = read.view().partition().reportSpace(params.replicaId, slot.isShort);
+                ShortageTags.NEEDED.addIf(needed, read.data());
+            }
+            slot.take(read, params);
             bytes += slot.bytes();
             urgent |= slot.isUrgent();
         }

@@ -34,6 +34,9 @@ final class FetchSlot implements FetchWatchers.Watcher {
 
     volatile FetchRequest.PartitionData wanted;
 
+    /** Whether the follower has reported that its disk is short of space. */
+    boolean isShort;
+
     /** Slots are read in ascending order of this. */
     long rank;
 

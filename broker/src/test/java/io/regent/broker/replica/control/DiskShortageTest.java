@@ -6,7 +6,6 @@ import io.regent.broker.replica.serving.AppendRequest;
 import io.regent.broker.replica.serving.PartitionWrite;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,16 +41,6 @@ class DiskShortageTest {
             broker.lead(0, 1);
 
             assertOrderIsKept(broker);
-        }
-    }
-
-    @Test
-    void aShortFollowerThatTheIsrCanSpareStopsNoProducer() throws Exception {
-        try (TestBroker broker = new TestBroker(1, dir)) {
-            broker.lead(0, 1, 2);
-            broker.replicas.setShortBrokers(Set.of(2));
-
-            assertThat(send(broker, 0)).isEqualTo(Errors.NONE);
         }
     }
 

@@ -120,6 +120,64 @@ class ReplicationTest {
     }
 
     @Test
+    void producersWaitForAShortFollowerThatIsNeededAndItCopiesWhatWasAccepted() {
+        one.topicConfig.put("min.insync.replicas", "2");
+        elect(1, 1, 1, 2);
+        append(one, "a");
+        awaitSame(one, two);
+
+        useUpMostOfTheReserve(two);
+
+        await().atMost(TIMEOUT).until(() -> produce(one, 1, "b").join().error == Errors.NOT_ENOUGH_REPLICAS);
+        awaitSame(one, two);
+        assertThat(one.controller.waiting()).isZero();
+
+        two.logs.reserve().keep(1);
+        await().atMost(TIMEOUT).until(() -> produce(one, 1, "c").join().error == Errors.NONE);
+    }
+
+    @Test
+    void aShortFollowerThatCanBeSparedLeavesTheIsrAndStopsNoProducer() {
+        elect(1, 1, 1, 2);
+        useUpMostOfTheReserve(two);
+
+        var produced = produce(one, -1, "a");
+
+        await().atMost(TIMEOUT).until(() -> one.controller.waiting() == 1);
+        assertThat(one.controller.proposedIsr()).containsExactly(1);
+        one.controller.agree();
+        assertThat(produced.orTimeout(20, TimeUnit.SECONDS).join().error).isEqualTo(Errors.NONE);
+        assertThat(log(two).logEndOffset()).isZero();
+    }
+
+    private static void useUpMostOfTheReserve(TestBroker broker) {
+        broker.logs.reserve().keep(Long.MAX_VALUE);
+    }
+
+    @Test
+    void aShortLeaderResignsOnlyToAFollowerThatHasRoomAndAllRecords() {
+        one.leaderAndIsr(state(1, 1, 10, List.of(1, 2)).setReplicas(List.of(1, 2)));
+        append(one, "a");
+        useUpMostOfTheReserve(one);
+        one.replicas.partitions().require(PARTITION).reportSpace(2, false);
+        assertThat(one.controller.waiting())
+                .as("while the follower lacks a record")
+                .isZero();
+
+        useUpMostOfTheReserve(two);
+        elect(1, 1, 1, 2);
+        await().atMost(TIMEOUT).until(() -> log(two).highWatermark() == 1);
+        one.replicas.relieveShortage();
+        assertThat(one.controller.waiting()).as("while both are short").isZero();
+
+        two.logs.reserve().keep(1);
+        await().atMost(TIMEOUT).until(() -> one.controller.waiting() == 1);
+        assertThat(one.controller.proposal().successors()).containsExactly(2);
+        // Kafka's controller would store any ISR, even one without its leader.
+        assertThat(one.controller.proposedIsr()).containsExactly(1, 2);
+    }
+
+    @Test
     void recordsAndTheWatermarkReachTheFollower() {
         elect(1, 1, 1, 2);
         var produced = produce(one, -1, "a", "b", "c");

@@ -14,7 +14,6 @@ import io.regent.broker.replica.ReplicaMetrics;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.ReplicationThrottle;
 import io.regent.broker.replica.ReplicationThrottles;
-import io.regent.broker.replica.ShortBrokers;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.common.ExpiryClock;
 import io.regent.common.MonotonicTime;
@@ -30,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -138,7 +136,6 @@ public final class TestBroker implements AutoCloseable {
                 brokerEpoch::get,
                 (partition, leaderEpoch, isr) -> fence.allowsWrites(partition, leaderEpoch, isr),
                 () -> unreliablePeers,
-                new AtomicReference<>(ShortBrokers.NONE),
                 new DelayedOperations(),
                 new ReplicaMetrics(scheduler),
                 traffic,

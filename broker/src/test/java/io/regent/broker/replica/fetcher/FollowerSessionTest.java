@@ -62,7 +62,8 @@ class FollowerSessionTest {
                                             each.currentLeaderEpoch(),
                                             each.fetchOffset(),
                                             each.lastFetchedEpoch(),
-                                            each.logStartOffset()))));
+                                            each.logStartOffset(),
+                                            false))));
             request.forgottenTopicsData()
                     .forEach(topic -> topic.partitions()
                             .forEach(each -> assertThat(
@@ -88,7 +89,7 @@ class FollowerSessionTest {
     }
 
     private static Position at(long offset) {
-        return new Position(ID, 1, offset, 1, 0);
+        return new Position(ID, 1, offset, 1, 0, false);
     }
 
     /** @return the partitions that the request listed */
@@ -109,7 +110,7 @@ class FollowerSessionTest {
         assertThat(fetch()).isEmpty();
 
         session.want(orders(4), at(1));
-        session.want(orders(5), new Position(ID, 1, 0, 1, 9));
+        session.want(orders(5), new Position(ID, 1, 0, 1, 9, false));
 
         assertThat(fetch()).containsExactly(4, 5);
     }
@@ -187,7 +188,7 @@ class FollowerSessionTest {
         }
         Uuid id = random.nextInt(40) == 0 ? Uuid.ZERO_UUID : new Uuid(topic + 1, random.nextInt(2));
         Position position =
-                new Position(id, random.nextInt(2), random.nextInt(4), random.nextInt(2) - 1, random.nextInt(2));
+                new Position(id, random.nextInt(2), random.nextInt(4), random.nextInt(2) - 1, random.nextInt(2), false);
         wanted.put(partition, position);
         session.want(partition, position);
     }
@@ -199,7 +200,7 @@ class FollowerSessionTest {
             Uuid id = named ? Uuid.ZERO_UUID : at.topicId();
             sent.put(
                     new Name(id, named ? partition.topic() : "", partition.partition()),
-                    new Position(id, at.leaderEpoch(), at.offset(), at.lastFetchedEpoch(), at.logStartOffset()));
+                    new Position(id, at.leaderEpoch(), at.offset(), at.lastFetchedEpoch(), at.logStartOffset(), false));
         });
         return sent;
     }

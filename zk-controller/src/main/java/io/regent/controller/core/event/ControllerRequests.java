@@ -167,6 +167,7 @@ public final class ControllerRequests {
      * @param recovery whether the leader has recovered from an unclean election
      * @param brokerEpochs the broker epochs that the leader knows for members of the ISR (KIP-903), by broker id; sent
      *     from version 3 on
+     * @param successors the members to which a leader that resigns would hand over; usually none
      */
     public record PartitionChange(
             TopicRef topic,
@@ -175,9 +176,21 @@ public final class ControllerRequests {
             int partitionEpoch,
             Replicas isr,
             LeaderRecovery recovery,
-            Map<Integer, Long> brokerEpochs) {
+            Map<Integer, Long> brokerEpochs,
+            Replicas successors) {
         public PartitionChange {
             brokerEpochs = Map.copyOf(brokerEpochs);
+        }
+
+        public PartitionChange(
+                TopicRef topic,
+                int partition,
+                int leaderEpoch,
+                int partitionEpoch,
+                Replicas isr,
+                LeaderRecovery recovery,
+                Map<Integer, Long> brokerEpochs) {
+            this(topic, partition, leaderEpoch, partitionEpoch, isr, recovery, brokerEpochs, Replicas.of());
         }
     }
 

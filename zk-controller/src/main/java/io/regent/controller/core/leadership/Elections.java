@@ -123,9 +123,6 @@ public record Elections(ControllerSettings settings, Term term) {
         if (now.marks().isInMaintenance(preferred)) {
             return "is in maintenance.";
         }
-        if (now.marks().shortOfSpace().contains(preferred)) {
-            return "is short of disk space.";
-        }
         return now.avoided().contains(preferred)
                 ? "has no working connection to the controller, or has hung repeatedly."
                 : "is offline, shutting down or not in the ISR " + state.isr() + ".";
@@ -177,7 +174,7 @@ public record Elections(ControllerSettings settings, Term term) {
     /** Whether a member of the ISR may replace a leader that is still serving. */
     static IntPredicate mayTakeOver(ClusterImage now, PartitionId partition) {
         return id -> now.isReplicaEligible(id, partition)
-                && !now.marks().leadsLast(id)
+                && !now.marks().isInMaintenance(id)
                 && !now.avoided().contains(id);
     }
 

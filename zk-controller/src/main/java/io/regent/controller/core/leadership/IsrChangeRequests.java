@@ -154,7 +154,12 @@ public record IsrChangeRequests(ControllerSettings settings, Term term) {
             return refused(change, outcome);
         }
         if (isThereAlready(state, brokerId, change)) {
-            return new ControllerResponse.AlteredPartition(change.topic(), change.partition(), Outcome.OK, state);
+            // A leader resigns with an unchanged ISR, which is harmless for a controller that knows no successors.
+            Replicas successors = now.assignment(partition).replicas().filter(change.successors()::contains);
+            LeaderElection.handover(successors, state, Elections.mayTakeOver(now, partition), Reason.RESIGNED)
+                    .ifPresent(result -> builder.elect(partition, result));
+            return new ControllerResponse.AlteredPartition(
+                    change.topic(), change.partition(), Outcome.OK, builder.state(partition));
         }
         outcome = checkChange(now, partition, state, brokerId, change);
         if (!outcome.isOk()) {

@@ -20,10 +20,11 @@ final class LeaderElection {
                 : Optional.empty();
     }
 
-    /** Replaces a leader in maintenance with another member of the ISR. The ISR does not change. */
-    static Optional<ElectedLeader> handover(Replicas replicas, PartitionState state, IntPredicate eligible) {
+    /** Replaces a leader with another member of the ISR. The ISR does not change. */
+    static Optional<ElectedLeader> handover(
+            Replicas replicas, PartitionState state, IntPredicate eligible, Reason reason) {
         return firstOf(replicas, eligible.and(state.isr()::contains))
-                .map(leader -> new ElectedLeader(leader, state.isr(), state.recovery(), Reason.MAINTENANCE));
+                .map(leader -> new ElectedLeader(leader, state.isr(), state.recovery(), reason));
     }
 
     /**

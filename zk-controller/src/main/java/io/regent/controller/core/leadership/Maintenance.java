@@ -4,6 +4,7 @@ import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.DecisionBuilder;
 import io.regent.controller.core.decision.ElectedLeader;
+import io.regent.controller.core.decision.Reason;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Handover;
@@ -18,9 +19,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Moves leadership away from brokers that are in maintenance or short of disk space. They stay in their ISRs and
- * assignments, so nothing is copied and nothing has to be undone. Other elections avoid them by
- * {@link BrokerMarks#leaderOrder}. Pure.
+ * Moves leadership away from brokers that are in maintenance. They stay in their ISRs and assignments, so nothing is
+ * copied and nothing has to be undone. Other elections avoid them by {@link BrokerMarks#leaderOrder}. Pure.
  */
 public record Maintenance(ControllerSettings settings, Term term) {
 
@@ -33,7 +33,7 @@ public record Maintenance(ControllerSettings settings, Term term) {
     /** Begins to hand the partitions that brokers in maintenance lead to other members of their ISRs. */
     public Decision handOver(ClusterImage now) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
-        List<PartitionId> moving = now.marks().leadingLast().stream()
+        List<PartitionId> moving = now.marks().maintenance().keySet().stream()
                 .flatMap(id -> ledBy(id, now))
                 .filter(partition -> successor(now, partition, Set.of()).isPresent())
                 .sorted()
@@ -53,13 +53,14 @@ public record Maintenance(ControllerSettings settings, Term term) {
     /** Replaces the leader if it is in maintenance. A successor that is ready comes first. */
     static Optional<ElectedLeader> successor(ClusterImage now, PartitionId partition, Set<Integer> unready) {
         PartitionState state = now.state(partition);
-        if (!now.marks().leadsLast(state.leader())) {
+        if (!now.marks().isInMaintenance(state.leader())) {
             return Optional.empty();
         }
         Replicas replicas = now.assignment(partition).replicas();
         return LeaderElection.handover(
                 replicas.filter(id -> !unready.contains(id)).union(replicas),
                 state,
-                Elections.mayTakeOver(now, partition));
+                Elections.mayTakeOver(now, partition),
+                Reason.MAINTENANCE);
     }
 }

@@ -1,0 +1,86 @@
+package io.regent.broker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.regent.metadata.znode.BrokerMarksZnode;
+import io.regent.zk.client.Curators;
+import io.regent.zk.client.ZkSecurity;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("thorough")
+class ShortBrokerTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Map<String, String> SHORT = Map.of("regent.log.disk.reserve.bytes", Long.toString(1L << 60));
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void aShortBrokerGivesUpItsPartitionAfterEachElection() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir)) {
+            BrokerServer first = cluster.start(1);
+            cluster.start(2, SHORT);
+            await().atMost(TIMEOUT).until(() -> first.liveBrokerIds().size() == 2);
+            try (Admin admin = TestCluster.admin(first);
+                    var producer = new KafkaProducer<>(
+                            Map.of("bootstrap.servers", TestCluster.address(first)),
+                            new ByteArraySerializer(),
+                            new ByteArraySerializer())) {
+                admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(2, 1)))))
+                        .all()
+                        .get();
+                TopicPartition orders = new TopicPartition("orders", 0);
+
+                // The election is needed, and succeeds, only after broker 2 has resigned.
+                await().atMost(TIMEOUT)
+                        .until(() -> admin.electLeaders(ElectionType.PREFERRED, Set.of(orders))
+                                .partitions()
+                                .get()
+                                .get(orders)
+                                .isEmpty());
+
+                assertThat(producer.send(new ProducerRecord<>("orders", new byte[1])))
+                        .succeedsWithin(TIMEOUT);
+            }
+        }
+    }
+
+    @Test
+    void aBrokerWithRoomRemovesItsOldMarkAndThoseOfAbsentBrokers() throws Exception {
+        String marks = "{'version':1,'maintenance':[],'drained':[7],'short_of_space':%s}".replace("'", "\"");
+        try (TestCluster cluster = new TestCluster(dir)) {
+            cluster.start(2, SHORT);
+            try (var zooKeeper = Curators.connect(cluster.zooKeeperConnect(), 30_000, 30_000, ZkSecurity.NONE)) {
+                zooKeeper
+                        .create()
+                        .creatingParentsIfNeeded()
+                        .forPath(
+                                BrokerMarksZnode.PATH,
+                                marks.formatted("[1,2,3]").getBytes(UTF_8));
+
+                cluster.start(1);
+
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(zooKeeper.getData().forPath(BrokerMarksZnode.PATH))
+                                .asString(UTF_8)
+                                .isEqualTo(marks.formatted("[2]")));
+            }
+        }
+    }
+}

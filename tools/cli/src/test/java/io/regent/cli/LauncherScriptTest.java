@@ -129,6 +129,21 @@ class LauncherScriptTest {
         assertThat(run(java, server)).noneMatch(argument -> argument.startsWith(jmx));
     }
 
+    @ParameterizedTest
+    @CsvSource({"-Xmx2g, true", "-XX:MaxRAMPercentage=75, false"})
+    void java27GetsTheMarkingThresholdUnderItsNewName(String heap, boolean keepsLimit) throws Exception {
+        Files.copy(
+                Path.of("../../conf/broker.jvm"),
+                Files.createDirectory(home.resolve("conf")).resolve("broker.jvm"));
+
+        List<String> arguments = run(java("27", release("27", "Any")), Map.of("REGENT_HEAP_OPTS", heap), "broker");
+
+        assertThat(arguments)
+                .containsSubsequence("-XX:G1IHOP=80", heap)
+                .noneMatch(argument -> argument.matches("(-XX:Initiating|@|#).*"));
+        assertThat(arguments.contains("-Xmx1G")).isEqualTo(keepsLimit);
+    }
+
     @Test
     void aShareOfTheMemoryReplacesOnlyTheFixedHeapLimit() throws Exception {
         Files.copy(

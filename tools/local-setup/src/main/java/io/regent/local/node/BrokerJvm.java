@@ -29,7 +29,7 @@ public final class BrokerJvm {
             "-server",
             "-XX:+UseG1GC",
             "-XX:MaxGCPauseMillis=20",
-            "-XX:InitiatingHeapOccupancyPercent=35",
+            forThisJava("-XX:InitiatingHeapOccupancyPercent=35"),
             "-XX:+ExplicitGCInvokesConcurrent");
 
     /** The flags of Kafka's start scripts. */
@@ -44,6 +44,11 @@ public final class BrokerJvm {
             with(QUICK_COMPILER_ONLY, "-Xms128m", "-Xmx1G", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20");
 
     private BrokerJvm() {}
+
+    /** Java 27 deprecates the name of one flag, and older versions refuse the new name. */
+    private static String forThisJava(String flag) {
+        return Runtime.version().feature() < 27 ? flag : flag.replace("InitiatingHeapOccupancyPercent", "G1IHOP");
+    }
 
     /** These flags, or this command, without {@link #QUICK_COMPILER_ONLY}. */
     public static List<String> withBothCompilers(List<String> flags) {
@@ -85,6 +90,7 @@ public final class BrokerJvm {
             return lines.map(String::strip)
                     .filter(line -> !line.isEmpty() && !line.startsWith(COMMENT))
                     .flatMap(line -> Stream.of(line.split("\\s+")))
+.map(BrokerJvm::forThisJava)
                     .toList();
         } catch (IOException e) {
             throw new CommandFailure("cannot read " + file + ": " + e.getMessage(), e);

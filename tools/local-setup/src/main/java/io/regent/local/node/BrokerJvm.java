@@ -90,7 +90,7 @@ public final class BrokerJvm {
             return lines.map(String::strip)
                     .filter(line -> !line.isEmpty() && !line.startsWith(COMMENT))
                     .flatMap(line -> Stream.of(line.split("\\s+")))
-.map(BrokerJvm::forThisJava)
+                    .map(BrokerJvm::forThisJava)
                     .toList();
         } catch (IOException e) {
             throw new CommandFailure("cannot read " + file + ": " + e.getMessage(), e);

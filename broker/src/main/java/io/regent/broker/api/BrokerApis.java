@@ -1,5 +1,8 @@
 package io.regent.broker.api;
 
+import io.regent.broker.api.topic.ElectionForwarder;
+import org.apache.kafka.common.requests.ElectLeadersResponse;
+import org.apache.kafka.common.requests.ElectLeadersRequest;
 import io.regent.broker.api.config.AlterConfigsHandler;
 import io.regent.broker.api.config.BrokerLoggers;
 import io.regent.broker.api.config.ClientQuotasHandler;
@@ -119,6 +122,9 @@ public final class BrokerApis implements AutoCloseable {
     public interface Remote {
         /** Sends CreateTopics to the active controller. */
         CompletableFuture<CreateTopicsResponse> createTopics(CreateTopicsRequest.Builder request);
+
+        /** Sends ElectLeaders to the active controller. */
+        CompletableFuture<ElectLeadersResponse> electLeaders(ElectLeadersRequest.Builder request, long timeoutMs);
 
         /** Reads and changes the configuration in ZooKeeper. */
         ConfigStore configs();
@@ -291,7 +297,7 @@ public final class BrokerApis implements AutoCloseable {
                         mutation(new CreatePartitionsHandler(controller, metadata)))
                 .register(
                         ApiKeys.DELETE_TOPICS, Rule.IN_HANDLER, mutation(new DeleteTopicsHandler(controller, metadata)))
-                .register(ApiKeys.ELECT_LEADERS, Rule.IN_HANDLER, new ElectLeadersHandler(controller, metadata))
+                .register(ApiKeys.ELECT_LEADERS, Rule.IN_HANDLER, new ElectLeadersHandler(controller, metadata, new ElectionForwarder(remote::electLeaders)))
                 .register(
                         ApiKeys.DESCRIBE_CONFIGS,
                         Rule.IN_HANDLER,

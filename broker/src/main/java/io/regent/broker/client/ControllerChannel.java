@@ -1,5 +1,6 @@
 package io.regent.broker.client;
 
+import java.util.Set;
 import io.regent.common.EssentialThreads;
 import io.regent.common.MonotonicTime;
 import io.regent.common.WakeUp;
@@ -26,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * Sends requests to the active controller, one at a time, on one thread.
  *
  * <p>A request is retried until the active controller responds or the request times out: after a broken connection,
- * after NOT_CONTROLLER, and at once when the controller changes meanwhile. So it may take effect twice, and only
- * requests for which that is harmless may be sent: AlterPartition and ControlledShutdown are idempotent, a second block
+ * after NOT_CONTROLLER or STALE_CONTROLLER_EPOCH, and at once when the controller changes meanwhile. So it may take effect twice, and only
+ * requests for which that is harmless may be sent: AlterPartition, ElectLeaders and ControlledShutdown are idempotent, a second block
  * of producer ids stays unused, and a second CreateTopics finds that the topic exists.
  *
  * <p>Any thread may send; futures complete on the channel's thread, which must not be blocked.
@@ -149,7 +150,9 @@ public final class ControllerChannel implements AutoCloseable {
     private boolean attempt(PendingRequest pending, Node target) {
         try {
             ClientResponse response = sender.send(target, pending.request, () -> remainingMs(pending, target));
-            if (response.responseBody().errorCounts().containsKey(Errors.NOT_CONTROLLER)) {
+            Set<Errors> errors = response.responseBody().errorCounts().keySet();
+            // A broker that is not the controller refuses ControlledShutdown with the second error.
+            if (errors.contains(Errors.NOT_CONTROLLER) || errors.contains(Errors.STALE_CONTROLLER_EPOCH)) {
                 LOG.debug("{} is not the controller; retrying {}", target, pending.request.apiKey());
                 return false;
             }

@@ -286,6 +286,22 @@ class ControllerChannelTest {
     }
 
     @Test
+    void aShutdownThatAFormerControllerRefusesGoesToTheNextOne() throws Exception {
+        Node next = broker(3, request -> request.reply(ControlledShutdownResponse.prepareResponse(Errors.NONE, Set.of())));
+        AtomicLong refusals = new AtomicLong();
+        controller = Optional.of(broker(2, request -> {
+            if (refusals.incrementAndGet() == 2) {
+                controller = Optional.of(next);
+            }
+            request.fail(Errors.STALE_CONTROLLER_EPOCH.exception());
+        }));
+
+        var response = channel.send(shutdown(), 20_000).get(20, TimeUnit.SECONDS);
+
+        assertThat(response.responseBody().errorCounts()).containsOnlyKeys(Errors.NONE);
+    }
+
+    @Test
     void whatWaitsWhenTheBrokerShutsDownFails() throws Exception {
         var first = channel.send(shutdown(), Long.MAX_VALUE);
         var second = channel.send(shutdown(), Long.MAX_VALUE);

@@ -1,5 +1,8 @@
 package io.regent.broker.api.topic;
 
+import org.apache.kafka.common.errors.NotControllerException;
+import com.google.common.collect.Sets;
+import java.util.concurrent.CompletableFuture;
 import io.regent.broker.api.controller.ControllerTypes;
 import io.regent.broker.api.controller.LocalController;
 import io.regent.broker.api.routing.Responses;
@@ -39,7 +42,7 @@ import org.apache.kafka.common.requests.ElectLeadersResponse;
  *
  * <p>Any request thread may call it.
  */
-public record ElectLeadersHandler(LocalController controller, MetadataCache metadata) implements RequestHandler {
+public record ElectLeadersHandler(LocalController controller, MetadataCache metadata, ElectionForwarder forwarder) implements RequestHandler {
 
     @Override
     public void handle(Request request) {
@@ -60,29 +63,48 @@ public record ElectLeadersHandler(LocalController controller, MetadataCache meta
                 type(body.data()), partitions(body.data()), body.data().timeoutMs());
         if (!controller.isActive()) {
             request.reply(refused(
-                    election.partitions().orElseGet(this::allPartitions), Errors.NOT_CONTROLLER, body.version()));
+                    election.partitions().orElseGet(() -> allPartitions(metadata.current())), Errors.NOT_CONTROLLER, body.version()));
             return;
         }
         long sinceNanos = System.nanoTime();
-        Responses.sendWhenDone(
-                controller
-                        .request(election, ControllerResponse.LeadersElected.class)
-                        .thenCompose(reply -> metadata.await(
-                                        now -> allKnown(reply, election.type(), now), remainingMs(election, sinceNanos))
-                                .thenApply(now -> response(
-                                        reply.partitions().keySet(),
-                                        id -> result(id, reply.partitions().get(id), election.type(), now),
-                                        body.version()))),
+        MetadataSnapshot before = metadata.current();
+        CompletableFuture<ElectLeadersResponse> local = controller
+                .request(election, ControllerResponse.LeadersElected.class)
+                .thenCompose(reply -> metadata.await(
+                                now -> allKnown(reply, election.type(), now), remainingMs(election, sinceNanos))
+                        .thenApply(now -> response(
+                                reply.partitions().keySet(),
+                                id -> result(id, reply.partitions().get(id), election.type(), now),
+                                body.version())));
+        var unused = local.whenComplete((response, failure) -> {
+            // A forwarded request has no time left, so it is never forwarded again.
+            int remainingMs = remainingMs(election, sinceNanos);
+            if (Errors.maybeUnwrapException(failure) instanceof NotControllerException
+                    && election.type() == ControllerRequests.ElectionType.PREFERRED
+                    && remainingMs > 0) {
+                forward(request, election, before, remainingMs);
+            } else {
+                Responses.sendWhenDone(local, request, Function.identity());
+            }
+        });
+    }
+
+    /** Kafka's admin client does not repeat ElectLeaders after NOT_CONTROLLER, but it does after a disconnection. */
+    private void forward(Request request, ControllerRequests.ElectLeaders election, MetadataSnapshot before, int timeoutMs) {
+        Set<PartitionId> named = election.partitions().orElseGet(() -> allPartitions(before));
+        Set<PartitionId> needed = Set.copyOf(Sets.filter(named, id -> !isKnown(id, election.type(), before)));
+        Responses.whenDone(
+                forwarder.elect(election.partitions().isPresent() ? named : needed, needed, timeoutMs),
                 request,
-                response -> response);
+                response -> response.ifPresentOrElse(
+                        request::reply, () -> request.disconnect("the controller has changed during an election")));
     }
 
     private static int remainingMs(ControllerRequests.ElectLeaders election, long sinceNanos) {
         return (int) Math.max(0, election.timeoutMs() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos));
     }
 
-    private SortedSet<PartitionId> allPartitions() {
-        MetadataSnapshot now = metadata.current();
+    private static SortedSet<PartitionId> allPartitions(MetadataSnapshot now) {
         return now.topicNames().stream()
                 .flatMap(
                         name -> IntStream.range(0, now.topic(name).orElseThrow().partitionCount())

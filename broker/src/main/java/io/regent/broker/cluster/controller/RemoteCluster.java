@@ -1,5 +1,7 @@
 package io.regent.broker.cluster.controller;
 
+import org.apache.kafka.common.requests.ElectLeadersResponse;
+import org.apache.kafka.common.requests.ElectLeadersRequest;
 import io.regent.broker.api.BrokerApis;
 import io.regent.broker.api.group.ZooKeeperOffsets;
 import io.regent.broker.client.ControllerChannel;
@@ -45,6 +47,11 @@ public record RemoteCluster(
     private static ProducerIds.Block block(AllocateProducerIdsResponseData data) {
         Errors.forCode(data.errorCode()).maybeThrow();
         return new ProducerIds.Block(data.producerIdStart(), data.producerIdStart() + data.producerIdLen() - 1);
+    }
+
+    @Override
+    public CompletableFuture<ElectLeadersResponse> electLeaders(ElectLeadersRequest.Builder request, long limitMs) {
+        return channel.send(request, limitMs).thenApply(response -> (ElectLeadersResponse) response.responseBody());
     }
 
     @Override

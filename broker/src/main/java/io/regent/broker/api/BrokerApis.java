@@ -1,8 +1,5 @@
 package io.regent.broker.api;
 
-import io.regent.broker.api.topic.ElectionForwarder;
-import org.apache.kafka.common.requests.ElectLeadersResponse;
-import org.apache.kafka.common.requests.ElectLeadersRequest;
 import io.regent.broker.api.config.AlterConfigsHandler;
 import io.regent.broker.api.config.BrokerLoggers;
 import io.regent.broker.api.config.ClientQuotasHandler;
@@ -50,6 +47,7 @@ import io.regent.broker.api.topic.CreatePartitionsHandler;
 import io.regent.broker.api.topic.CreateTopicsHandler;
 import io.regent.broker.api.topic.DeleteTopicsHandler;
 import io.regent.broker.api.topic.ElectLeadersHandler;
+import io.regent.broker.api.topic.ElectionForwarder;
 import io.regent.broker.api.topic.MetadataHandler;
 import io.regent.broker.api.topic.MutationQuotaHandler;
 import io.regent.broker.api.topic.ReassignmentHandler;
@@ -88,6 +86,8 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
+import org.apache.kafka.common.requests.ElectLeadersRequest;
+import org.apache.kafka.common.requests.ElectLeadersResponse;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.server.authorizer.Authorizer;
@@ -297,7 +297,10 @@ public final class BrokerApis implements AutoCloseable {
                         mutation(new CreatePartitionsHandler(controller, metadata)))
                 .register(
                         ApiKeys.DELETE_TOPICS, Rule.IN_HANDLER, mutation(new DeleteTopicsHandler(controller, metadata)))
-                .register(ApiKeys.ELECT_LEADERS, Rule.IN_HANDLER, new ElectLeadersHandler(controller, metadata, new ElectionForwarder(remote::electLeaders)))
+                .register(
+                        ApiKeys.ELECT_LEADERS,
+                        Rule.IN_HANDLER,
+                        new ElectLeadersHandler(controller, metadata, new ElectionForwarder(remote::electLeaders)))
                 .register(
                         ApiKeys.DESCRIBE_CONFIGS,
                         Rule.IN_HANDLER,

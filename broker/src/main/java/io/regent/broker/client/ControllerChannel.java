@@ -1,11 +1,11 @@
 package io.regent.broker.client;
 
-import java.util.Set;
 import io.regent.common.EssentialThreads;
 import io.regent.common.MonotonicTime;
 import io.regent.common.WakeUp;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,9 +27,10 @@ import org.slf4j.LoggerFactory;
  * Sends requests to the active controller, one at a time, on one thread.
  *
  * <p>A request is retried until the active controller responds or the request times out: after a broken connection,
- * after NOT_CONTROLLER or STALE_CONTROLLER_EPOCH, and at once when the controller changes meanwhile. So it may take effect twice, and only
- * requests for which that is harmless may be sent: AlterPartition, ElectLeaders and ControlledShutdown are idempotent, a second block
- * of producer ids stays unused, and a second CreateTopics finds that the topic exists.
+ * after NOT_CONTROLLER or STALE_CONTROLLER_EPOCH, and at once when the controller changes meanwhile. So it may take
+ * effect twice, and only requests for which that is harmless may be sent: AlterPartition, ElectLeaders and
+ * ControlledShutdown are idempotent, a second block of producer ids stays unused, and a second CreateTopics finds that
+ * the topic exists.
  *
  * <p>Any thread may send; futures complete on the channel's thread, which must not be blocked.
  */

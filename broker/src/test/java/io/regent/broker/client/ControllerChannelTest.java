@@ -287,7 +287,8 @@ class ControllerChannelTest {
 
     @Test
     void aShutdownThatAFormerControllerRefusesGoesToTheNextOne() throws Exception {
-        Node next = broker(3, request -> request.reply(ControlledShutdownResponse.prepareResponse(Errors.NONE, Set.of())));
+        Node next =
+                broker(3, request -> request.reply(ControlledShutdownResponse.prepareResponse(Errors.NONE, Set.of())));
         AtomicLong refusals = new AtomicLong();
         controller = Optional.of(broker(2, request -> {
             if (refusals.incrementAndGet() == 2) {

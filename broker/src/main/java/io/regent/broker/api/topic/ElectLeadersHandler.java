@@ -1,8 +1,6 @@
 package io.regent.broker.api.topic;
 
-import org.apache.kafka.common.errors.NotControllerException;
 import com.google.common.collect.Sets;
-import java.util.concurrent.CompletableFuture;
 import io.regent.broker.api.controller.ControllerTypes;
 import io.regent.broker.api.controller.LocalController;
 import io.regent.broker.api.routing.Responses;
@@ -22,6 +20,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -29,6 +28,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
 import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionResult;
@@ -42,7 +42,8 @@ import org.apache.kafka.common.requests.ElectLeadersResponse;
  *
  * <p>Any request thread may call it.
  */
-public record ElectLeadersHandler(LocalController controller, MetadataCache metadata, ElectionForwarder forwarder) implements RequestHandler {
+public record ElectLeadersHandler(LocalController controller, MetadataCache metadata, ElectionForwarder forwarder)
+        implements RequestHandler {
 
     @Override
     public void handle(Request request) {
@@ -63,7 +64,9 @@ public record ElectLeadersHandler(LocalController controller, MetadataCache meta
                 type(body.data()), partitions(body.data()), body.data().timeoutMs());
         if (!controller.isActive()) {
             request.reply(refused(
-                    election.partitions().orElseGet(() -> allPartitions(metadata.current())), Errors.NOT_CONTROLLER, body.version()));
+                    election.partitions().orElseGet(() -> allPartitions(metadata.current())),
+                    Errors.NOT_CONTROLLER,
+                    body.version()));
             return;
         }
         long sinceNanos = System.nanoTime();
@@ -90,7 +93,8 @@ public record ElectLeadersHandler(LocalController controller, MetadataCache meta
     }
 
     /** Kafka's admin client does not repeat ElectLeaders after NOT_CONTROLLER, but it does after a disconnection. */
-    private void forward(Request request, ControllerRequests.ElectLeaders election, MetadataSnapshot before, int timeoutMs) {
+    private void forward(
+            Request request, ControllerRequests.ElectLeaders election, MetadataSnapshot before, int timeoutMs) {
         Set<PartitionId> named = election.partitions().orElseGet(() -> allPartitions(before));
         Set<PartitionId> needed = Set.copyOf(Sets.filter(named, id -> !isKnown(id, election.type(), before)));
         Responses.whenDone(

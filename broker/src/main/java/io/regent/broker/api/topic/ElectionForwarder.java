@@ -22,7 +22,8 @@ import org.apache.kafka.common.requests.ElectLeadersResponse;
  *
  * @param channel sends a request to the active controller, with a timeout in milliseconds
  */
-public record ElectionForwarder(BiFunction<ElectLeadersRequest.Builder, Long, CompletableFuture<ElectLeadersResponse>> channel) {
+public record ElectionForwarder(
+        BiFunction<ElectLeadersRequest.Builder, Long, CompletableFuture<ElectLeadersResponse>> channel) {
     /** The time for a new controller to take over and respond. */
     private static final long TAKEOVER_MS = 5_000;
 
@@ -34,13 +35,17 @@ public record ElectionForwarder(BiFunction<ElectLeadersRequest.Builder, Long, Co
      *
      * @param needed the partitions that lacked their preferred leader when the client's request arrived
      */
-    CompletableFuture<Optional<ElectLeadersResponse>> elect(Set<PartitionId> partitions, Set<PartitionId> needed, long timeoutMs) {
-        List<TopicPartition> named = partitions.stream().map(id -> new TopicPartition(id.topic(), id.partition())).toList();
+    CompletableFuture<Optional<ElectLeadersResponse>> elect(
+            Set<PartitionId> partitions, Set<PartitionId> needed, long timeoutMs) {
+        List<TopicPartition> named = partitions.stream()
+                .map(id -> new TopicPartition(id.topic(), id.partition()))
+                .toList();
         long lastPollNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs - 2 * POLL_MS);
         return poll(new ElectLeadersRequest.Builder(ElectionType.PREFERRED, named, 0), lastPollNanos)
-                .handle((response, failure) -> failure == null && response.data().errorCode() == Errors.NONE.code()
-                        ? Optional.of(withEarlierSteps(response, needed))
-                        : Optional.empty());
+                .handle((response, failure) ->
+                        failure == null && response.data().errorCode() == Errors.NONE.code()
+                                ? Optional.of(withEarlierSteps(response, needed))
+                                : Optional.empty());
     }
 
     private CompletableFuture<ElectLeadersResponse> poll(ElectLeadersRequest.Builder request, long lastPollNanos) {

@@ -1,7 +1,5 @@
 package io.regent.broker.cluster.controller;
 
-import org.apache.kafka.common.requests.ElectLeadersResponse;
-import org.apache.kafka.common.requests.ElectLeadersRequest;
 import io.regent.broker.api.BrokerApis;
 import io.regent.broker.api.group.ZooKeeperOffsets;
 import io.regent.broker.client.ControllerChannel;
@@ -17,6 +15,8 @@ import org.apache.kafka.common.requests.AllocateProducerIdsRequest;
 import org.apache.kafka.common.requests.AllocateProducerIdsResponse;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
+import org.apache.kafka.common.requests.ElectLeadersRequest;
+import org.apache.kafka.common.requests.ElectLeadersResponse;
 
 /**
  * Gives request handlers access to the controller, which may be a Regent or a Kafka broker, and to ZooKeeper.

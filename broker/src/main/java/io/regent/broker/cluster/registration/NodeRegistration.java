@@ -15,6 +15,7 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.zk.client.ZkSession;
+import io.regent.zk.client.ZooKeeperSession;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +48,7 @@ public final class NodeRegistration implements AutoCloseable {
 
     private final BrokerConfig config;
     private final ZkSession session;
+    private final ZooKeeperSession connection;
     private final ClusterZnodes znodes;
     private final WriteFence fence;
     private final BrokerRegistrar registrar;
@@ -59,6 +61,7 @@ public final class NodeRegistration implements AutoCloseable {
     public NodeRegistration(int id, BrokerConfig config, ClusterConnection cluster, ProcessEvidence evidence) {
         this.config = config;
         this.session = cluster.session();
+        this.connection = cluster.connection();
         this.znodes = cluster.znodes();
         this.fence = new WriteFence(session, id, () -> leaderEpochs.get());
         this.registrar = config.hasBrokerRole()
@@ -140,9 +143,12 @@ public final class NodeRegistration implements AutoCloseable {
      */
     @Override
     public void close() throws InterruptedException {
+        long waitMs = connection.state() == ZooKeeperSession.State.CONNECTED
+                ? REMOVAL_WAIT_MS
+                : ZooKeeperSession.DISCONNECTED_WAIT_MS;
         try {
             CompletableFuture.allOf(registrar.unregister(), preferred.unregister())
-                    .get(REMOVAL_WAIT_MS, TimeUnit.MILLISECONDS);
+                    .get(waitMs, TimeUnit.MILLISECONDS);
             removed = true;
         } catch (ExecutionException | TimeoutException e) {
             LOG.info(

@@ -18,7 +18,8 @@ class ElectionForwarderTest {
 
     @Test
     void aLeaderThatMovesBetweenTwoPollsCountsAsElected() throws Exception {
-        assertThat(elect(ORDERS, 60_000, Errors.REQUEST_TIMED_OUT, Errors.ELECTION_NOT_NEEDED)).contains(Errors.NONE);
+        assertThat(elect(ORDERS, 60_000, Errors.REQUEST_TIMED_OUT, Errors.ELECTION_NOT_NEEDED))
+                .contains(Errors.NONE);
     }
 
     @Test
@@ -46,8 +47,14 @@ class ElectionForwarderTest {
             }
             return CompletableFuture.completedFuture(response);
         });
-        return forwarder.elect(ORDERS, needed, timeoutMs).get(1, TimeUnit.MINUTES)
-                .map(response -> response.data().replicaElectionResults().getFirst().partitionResult().getFirst())
+        return forwarder
+                .elect(ORDERS, needed, timeoutMs)
+                .get(1, TimeUnit.MINUTES)
+                .map(response -> response.data()
+                        .replicaElectionResults()
+                        .getFirst()
+                        .partitionResult()
+                        .getFirst())
                 .map(result -> Errors.forCode(result.errorCode()));
     }
 }

@@ -26,6 +26,9 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
     /** How long {@link #close} waits for ZooKeeper to end the session. After that the session expires by itself. */
     private static final long CLOSE_WAIT_MS = 3_000;
 
+    /** How long a stopping node waits for a call while it has no connection. This covers a move to another server. */
+    public static final long DISCONNECTED_WAIT_MS = 250;
+
     private final ZkSettings settings;
     private final ExecutorThread thread;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -225,8 +228,17 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
         CompletableFuture<Optional<SessionClient>> last = new CompletableFuture<>();
         thread.execute(() -> last.complete(release()));
         CompletableFuture<Void> ended = last.thenAcceptAsync(
-                client -> client.ifPresent(ending),
-                task -> Thread.ofPlatform().daemon().name("zookeeper-close").start(task));
+                        client -> client.ifPresent(ending),
+                        task -> Thread.ofPlatform()
+                                .daemon()
+                                .name("zookeeper-close")
+                                .start(task))
+                .copy();
+        if (closed && state != State.CONNECTED) {
+            // The client would wait for its next attempt to connect, which takes seconds if the host is gone.
+            var unused = last.thenCompose(
+                    released -> ended.completeOnTimeout(null, DISCONNECTED_WAIT_MS, TimeUnit.MILLISECONDS));
+        }
         try {
             ended.get(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {

@@ -75,8 +75,8 @@ fi
 PATH=$PATH:/usr/sbin:/sbin
 type adduser ip systemd-analyze >/dev/null 2>&1 || install adduser iproute2 systemd
 
-# Power cuts on real file systems.
-type mkfs.ext4 mkfs.xfs >/dev/null 2>&1 || install e2fsprogs xfsprogs
+# Power cuts and full disks on real file systems.
+type mkfs.ext4 mkfs.xfs mkfs.btrfs >/dev/null 2>&1 || install e2fsprogs xfsprogs btrfs-progs
 
 # A test that does not find its program now fails instead of being skipped.
 export REGENT_TEST_PROGRAMS_REQUIRED=true

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 
@@ -25,8 +24,8 @@ public final class DiskSpace {
     private static final long MAX_AUTOMATIC_BYTES = 512 << 20;
     private static final int MIN_SEGMENTS_PER_DISK = 32;
 
-    /** How often the space is read, on average, while as much is appended as is free. */
-    private static final int READINGS_PER_FREE_SPACE = 64;
+    /** Reads in flight get this long to finish before deleted files are removed early. */
+    public static final long REMOVAL_DELAY_MS = 1_000;
 
     /** The result of one reading. */
     public record Reading(long freeBytes, long totalBytes, long reserveBytes, SpaceLevel level) {
@@ -36,7 +35,7 @@ public final class DiskSpace {
         }
 
         /** Only whole segments free space, so a single one must not take much of a small disk. */
-        boolean isLargeSegment(int bytes) {
+        public boolean isLargeSegment(long bytes) {
             return reserveBytes > 0 && bytes > totalBytes / MIN_SEGMENTS_PER_DISK;
         }
 
@@ -55,6 +54,7 @@ public final class DiskSpace {
 
     private final File dir;
     private final Ballast ballast;
+    private final FreeSpace freeSpace;
     private final Map<Object, LogEnvironment.DiskTask> postponed = new ConcurrentHashMap<>();
     private final Set<Runnable> removals = ConcurrentHashMap.newKeySet();
 
@@ -65,6 +65,11 @@ public final class DiskSpace {
     public DiskSpace(File dir) {
         this.dir = dir;
         this.ballast = new Ballast(dir);
+        this.freeSpace = new FreeSpace(dir);
+    }
+
+    public FreeSpace freeSpace() {
+        return freeSpace;
     }
 
     /**
@@ -90,10 +95,10 @@ public final class DiskSpace {
         if (setting == 0) {
             return last;
         }
-        long free = dir.getUsableSpace();
         long total = dir.getTotalSpace();
         // A directory that is gone, or whose file system reports no size, has no reserve.
         long reserve = setting == AUTOMATIC || total == 0 ? Math.min(total / 10, MAX_AUTOMATIC_BYTES) : setting;
+        long free = freeSpace.read(SpaceLevel.floorBytes(reserve));
         if (free < SpaceLevel.floorBytes(reserve) && ballast.release()) {
             free = dir.getUsableSpace();
         }
@@ -105,12 +110,9 @@ public final class DiskSpace {
         return last;
     }
 
-    /**
-     * Keeps up with fast writers. Chance picks the appends that read the space, so that all logs need not share a
-     * counter.
-     */
-    void appended(int bytes) {
-        if (ThreadLocalRandom.current().nextLong(last.freeBytes() / READINGS_PER_FREE_SPACE + 1) < bytes) {
+    /** Counts a write, so that the readings keep up with fast writers. */
+    public void appended(int bytes) {
+        if (freeSpace.wrote(bytes)) {
             measure();
         }
     }
@@ -130,7 +132,8 @@ public final class DiskSpace {
     /**
      * Whether a write that has just failed may have lacked space. Its message would depend on the system's language.
      */
-    public boolean explainsFailure() {
+    public synchronized boolean explainsFailure() {
+        freeSpace.forget();
         long freeBefore = last.freeBytes();
         Reading now = measure();
         return Math.min(freeBefore, now.freeBytes())

@@ -3,12 +3,17 @@ package io.regent.broker.log;
 import io.regent.common.Blocking;
 import java.io.File;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.WeakHashMap;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.LogSegment;
@@ -36,6 +41,9 @@ public final class LogMaintenance {
     private final ProducerSnapshots snapshots;
     private final ResumePoints resumePoints;
     private final long openedMs;
+
+    /** The size that each segment had when {@link #releaseBlocks} last truncated it. */
+    private final Map<LogSegment, Integer> releasedAt = Collections.synchronizedMap(new WeakHashMap<>(0));
 
     /** This time doubles with each seal, so that a log with a record every minute is not flushed for each record. */
     private volatile long idleMs = FIRST_IDLE_MS;
@@ -90,8 +98,7 @@ public final class LogMaintenance {
     }
 
     private void flushRoll(SegmentStore.Rolled roll) throws IOException {
-        Utils.flushFileIfExists(LogFileUtils.producerSnapshotFile(store.dir(), roll.nextBaseOffset())
-                .toPath());
+        flushSnapshot(roll.nextBaseOffset());
         // The roll has changed the indexes, so this is necessary even below the recovery point.
         store.flushUnlessRemoved(roll.segment());
         store.flushDirectory();
@@ -102,6 +109,46 @@ public final class LogMaintenance {
                 store.removeNotes(roll::equals);
                 store.markFlushed(Math.min(roll.nextBaseOffset(), store.endOffset()));
             }
+        }
+    }
+
+    /** A roll writes no snapshot at the log start or on a full disk, and retention may have removed it since. */
+    private void flushSnapshot(long offset) throws IOException {
+        try (FileChannel file = FileChannel.open(
+                LogFileUtils.producerSnapshotFile(store.dir(), offset).toPath())) {
+            file.force(true);
+        } catch (NoSuchFileException e) {
+            LOG.debug("{} has no producer snapshot to flush at offset {}", store.topicPartition(), offset);
+        }
+    }
+
+    /** Frees the blocks that XFS has set aside behind the segments, and returns about how many bytes they had. */
+    long releaseBlocks() {
+        return store.segments().values().stream()
+                .filter(each -> each.size() >= FreeSpace.MIN_BYTES && each.size() != releasedAt.getOrDefault(each, 0))
+                .mapToLong(each -> store.onDisk("releasing unused blocks", () -> truncateToOwnLength(each)))
+                .sum();
+    }
+
+    private long truncateToOwnLength(LogSegment segment) throws IOException {
+        if (segment.equals(store.active())) {
+            // The truncation would otherwise write the file's pages while appends wait for the lock.
+            store.flushUnlessRemoved(segment);
+        }
+        synchronized (lock) {
+            if (!store.isReadable() || !store.holds(segment)) {
+                return 0;
+            }
+            File file = segment.log().file();
+            long modifiedMs = file.lastModified();
+            long before = file.getUsableSpace();
+            // FileChannel.truncate would skip the system call.
+            try (RandomAccessFile open = new RandomAccessFile(file, "rw")) {
+                open.setLength(open.length());
+            }
+            boolean unused = file.setLastModified(modifiedMs);
+            releasedAt.put(segment, segment.size());
+            return Math.max(0, file.getUsableSpace() - before);
         }
     }
 
@@ -358,8 +405,7 @@ public final class LogMaintenance {
         flushRolled();
         store.flushUnlessRemoved(active);
         if (snapshot.isPresent()) {
-            Utils.flushFileIfExists(LogFileUtils.producerSnapshotFile(store.dir(), snapshot.getAsLong())
-                    .toPath());
+            flushSnapshot(snapshot.getAsLong());
         }
         store.flushDirectory();
         epochs.flushPending();

@@ -9,6 +9,7 @@ import io.regent.broker.log.SegmentChunks;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
 import io.regent.common.EssentialThreads;
+import io.regent.common.HealthFinding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.storage.internals.log.CleanerConfig;
@@ -45,6 +47,17 @@ public final class LogCleaner {
     /** How long {@link #stop} waits for running passes, which check for a stop after each chunk. */
     private static final long STOP_TIMEOUT_MS = 30_000L;
 
+    private static final HealthFinding.Kind NO_ROOM = new HealthFinding.Kind(
+            "cleaner-no-room",
+            "{} cannot compact all segments of a log, because a copy does not fit on its disk; enlarge the disk,"
+                    + " or move or shorten other topics on it");
+    private static final HealthFinding.Kind FAILING = new HealthFinding.Kind(
+            "cleaner-failing",
+            "{} cannot compact a log, which therefore keeps growing; the broker's log has the reason");
+
+    /** The last pass over a log has failed. A single failure is not reported, since it may have made room. */
+    private record Failure(HealthFinding.Kind kind, boolean persists) {}
+
     /** The cleaner threads under one configuration. Once {@code end} is at 0, they and their passes end. */
     private record Workers(CleanerConfig config, Throttler throttler, CountDownLatch end) {
         boolean isOver() {
@@ -61,6 +74,7 @@ public final class LogCleaner {
     private final LogDirectories directories;
     private final CleanerMetrics metrics;
     private final Map<TopicPartition, CleaningCandidate> uncleanable = new ConcurrentHashMap<>();
+    private final Map<PartitionLog, Failure> failures = new ConcurrentHashMap<>();
 
     @GuardedBy("this")
     private final List<Thread> threads = new ArrayList<>();
@@ -89,6 +103,24 @@ public final class LogCleaner {
 
     public TombstoneHolds holds() {
         return holds;
+    }
+
+    /** Names the topics whose passes keep failing. It never blocks. */
+    public List<HealthFinding> warnings(String broker) {
+        return Stream.of(NO_ROOM, FAILING)
+                .map(kind -> kind.of(broker)
+                        .withTopics(failures.entrySet().stream()
+                                .filter(entry -> entry.getValue().equals(new Failure(kind, true))
+                                        && entry.getKey().config().compact)
+                                .map(entry -> entry.getKey().topicPartition().topic())
+                                .toList()))
+                .filter(finding -> !finding.topics().isEmpty())
+                .toList();
+    }
+
+    private void failed(PartitionLog log, HealthFinding.Kind kind) {
+        failures.put(
+                log, new Failure(kind, failures.containsKey(log) || uncleanable.containsKey(log.topicPartition())));
     }
 
     /**
@@ -195,6 +227,9 @@ public final class LogCleaner {
         try {
             List<CleaningCandidate> measured = measure();
             Map<PartitionLog, Long> limits = holds.limits(measured);
+            // A log that needs no pass has no failure, unless the cleaner has given up on it.
+            failures.keySet()
+                    .removeIf(log -> !limits.containsKey(log) && !uncleanable.containsKey(log.topicPartition()));
             offsets.register(limits.keySet());
             for (PartitionLog log : dirtiestFirst(measured, limits.keySet())) {
                 cleaned |= !own.isOver() && cleanIfFree(log, limits.get(log), own);
@@ -282,12 +317,14 @@ public final class LogCleaner {
                 limits.dedupeBufferLoadFactor,
                 chunks,
                 own.throttler::maybeThrottle,
-                environment.clock());
+                environment.clock(),
+                environment.time());
         long startMs = environment.time().hiResClockMs();
         try {
             LogCompaction.Result result =
                     new LogCompaction(candidate, limit, resources, () -> throwIfUnwanted(log, own)).run();
             offsets.set(log, result.cleanedTo());
+            failures.remove(log);
             metrics.cleaned(result, startMs);
             return true;
         } catch (CleaningStates.CleaningAbortedException e) {
@@ -295,6 +332,7 @@ public final class LogCleaner {
         } catch (IOException | UncheckedIOException | InternalError e) {
             diskFailed(log, e);
         } catch (OutOfMemoryError e) {
+            failed(log, FAILING);
             // A compressed record may be larger than the heap. Logging the error itself would end all of its replicas,
             // and again after each restart.
             LOG.error(
@@ -302,14 +340,17 @@ public final class LogCleaner {
                     topicPartition,
                     e.getMessage());
         } catch (DiskFullException e) {
+            failed(log, NO_ROOM);
             LOG.info(
-                    "Cleaning of {} waits for disk space: a compacted segment does not fit into {}",
+                    "Cleaning of {} is incomplete: a compacted segment does not fit into {}",
                     topicPartition,
                     log.logDir());
         } catch (KafkaStorageException e) {
+            failed(log, FAILING);
             LOG.error("Cleaning of {} stopped because its files cannot be used", topicPartition, e);
         } catch (RuntimeException | Error e) {
             uncleanable.put(topicPartition, candidate);
+            failed(log, FAILING);
             LOG.error("Cannot clean {}; the cleaner skips it until the broker restarts", topicPartition, e);
         }
         return false;

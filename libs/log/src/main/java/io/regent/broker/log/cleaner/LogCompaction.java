@@ -1,5 +1,6 @@
 package io.regent.broker.log.cleaner;
 
+import io.regent.broker.log.DiskSpace;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SegmentChunks;
 import io.regent.broker.log.SegmentFiles;
@@ -15,10 +16,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.LastRecord;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
@@ -32,6 +36,10 @@ import org.slf4j.LoggerFactory;
 /**
  * One compaction pass over one log: rewrites its old segments without the records that newer ones supersede. Used by
  * one thread; the log is read and appended to meanwhile. It never touches the active segment.
+ *
+ * <p>A group of segments whose copy does not fit on the disk stays as it is, and the pass continues, since later groups
+ * may free space. Such a pass fails at its end, so the log stays dirty. That keeps the tombstones of the records that
+ * were left, because the {@link RemovalLimit} never exceeds the first dirty offset.
  */
 final class LogCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
@@ -58,7 +66,12 @@ final class LogCompaction {
      * @param throttle called with the bytes of each write, as {@code chunks} calls it for reads; may block
      */
     record Resources(
-            long maxMapBytes, double loadFactor, SegmentChunks chunks, IntConsumer throttle, ExpiryClock clock) {}
+            long maxMapBytes,
+            double loadFactor,
+            SegmentChunks chunks,
+            IntConsumer throttle,
+            ExpiryClock clock,
+            Time time) {}
 
     /** @param checkWanted throws when the pass should end early */
     LogCompaction(CleaningCandidate candidate, RemovalLimit limit, Resources resources, Runnable checkWanted) {
@@ -92,20 +105,27 @@ final class LogCompaction {
                         + log.topicPartition() + " has more keys than fit into log.cleaner.dedupe.buffer.size");
             }
             long nowMs = resources.clock().earlierMs();
-            RetentionFilter.Pass pass =
-                    new RetentionFilter.Pass(map, nowMs, newHorizonMs() - nowMs, candidate.firstUncleanable(), limit);
+            long horizonMs = newHorizonMs();
             long legacyHorizonMs = legacyHorizonMs(nowMs);
             long readBytes = bytesBelow(cleanedTo);
             long firstOffset = log.store().segments().firstSegmentBaseOffset().orElseThrow();
             transactions.add(log.abortedTransactions(firstOffset, candidate.firstUncleanable()));
             Map<Long, LastRecord> lastRecords = lastRecords();
             ByteBuffer output = ByteBuffer.allocate(resources.chunks().capacity());
+            boolean isComplete = true;
             for (List<LogSegment> group : groups(cleanedTo)) {
-                clean(
+                // The retention of a tombstone must not begin while consumers can still read the record that it
+                // deletes.
+                long retentionMs = (isComplete ? horizonMs : RecordBatch.NO_TIMESTAMP) - nowMs;
+                var pass = new RetentionFilter.Pass(map, nowMs, retentionMs, candidate.firstUncleanable(), limit);
+                isComplete &= clean(
                         group,
                         source -> new RetentionFilter(
                                 pass, transactions, lastRecords, source.lastModified() > legacyHorizonMs),
                         output);
+            }
+            if (!isComplete) {
+                throw log.space().full();
             }
             log.tombstones().recordHeldFrom(limit.heldFrom());
             LOG.info(
@@ -164,7 +184,7 @@ final class LogCompaction {
         for (int i = 0; i < segments.size(); i++) {
             long end = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : candidate.firstUncleanable();
             if (current == null || !current.accepts(segments.get(i), end)) {
-                current = new SegmentGroup(config);
+                current = new SegmentGroup(config, log.space().last());
                 groups.add(current.members);
             }
             current.add(segments.get(i));
@@ -174,12 +194,14 @@ final class LogCompaction {
 
     private static final class SegmentGroup {
         private final LogConfig config;
+        private final DiskSpace.Reading space;
         private final List<LogSegment> members = new ArrayList<>();
         private long logBytes;
         private long offsetIndexBytes;
         private long timeIndexBytes;
 
-        SegmentGroup(LogConfig config) {
+        SegmentGroup(LogConfig config, DiskSpace.Reading space) {
+            this.space = space;
             this.config = config;
         }
 
@@ -188,6 +210,8 @@ final class LogCompaction {
                     next.size() == 0 || nextEnd - 1 - members.getFirst().baseOffset() <= Integer.MAX_VALUE;
             return offsetsFit
                     && logBytes + next.size() <= config.segmentSize
+                    && !space.isLargeSegment(logBytes + next.size())
+                    && space.fitsCleaned(0, logBytes + next.size())
                     && offsetIndexBytes + next.offsetIndex().sizeInBytes() <= config.maxIndexSize
                     && timeIndexBytes + next.timeIndex().sizeInBytes() <= config.maxIndexSize;
         }
@@ -200,14 +224,33 @@ final class LogCompaction {
         }
     }
 
-    private void clean(List<LogSegment> group, Function<LogSegment, RetentionFilter> filterOf, ByteBuffer output)
+    /**
+     * How the copy of a group stands.
+     *
+     * @param fits whether all retained records were written
+     * @param differs whether the filter has changed anything
+     */
+    private record Copy(boolean fits, boolean differs) {}
+
+    /** Returns whether the group is clean now. */
+    private boolean clean(List<LogSegment> group, Function<LogSegment, RetentionFilter> filterOf, ByteBuffer output)
             throws IOException {
+        log.space().requireRoom();
         LogSegment cleaned = SegmentFiles.createCleaned(
                 log.dir(), config, group.getFirst().baseOffset(), LogSegments.sizeInBytes(group));
         try {
             transactions.writeTo(cleaned.txnIndex());
+            Copy copy = new Copy(true, false);
             for (LogSegment source : group) {
-                copy(source, cleaned, filterOf.apply(source), output);
+                copy = copy(source, cleaned, filterOf.apply(source), output, copy);
+            }
+            // An identical copy would only take space until the original is removed.
+            if (!copy.fits()
+                    || (!copy.differs()
+                            && group.size() == 1
+                            && log.space().last().isNearReserve())) {
+                cleaned.deleteIfExists();
+                return !copy.differs();
             }
             cleaned.onBecomeInactiveSegment();
             cleaned.flush();
@@ -223,10 +266,14 @@ final class LogCompaction {
             throw e;
         }
         log.maintenance().replace(List.of(cleaned), group);
+        return true;
     }
 
-    private void copy(LogSegment source, LogSegment destination, RetentionFilter filter, ByteBuffer output)
+    /** Reads the source to its end even if the copy does not fit, because the filter must see every transaction. */
+    private Copy copy(LogSegment source, LogSegment destination, RetentionFilter filter, ByteBuffer output, Copy soFar)
             throws IOException {
+        boolean fits = soFar.fits();
+        boolean differs = soFar.differs();
         int position = 0;
         while (position < source.log().sizeInBytes()) {
             checkWanted.run();
@@ -235,16 +282,32 @@ final class LogCompaction {
             var result = records.filterTo(
                     log.topicPartition(), filter, output, config.maxMessageSize(), DecompressionBuffers.SHARED);
             position += result.bytesRead();
-            ByteBuffer retained = result.outputBuffer();
-            if (retained.position() > 0) {
-                retained.flip();
-                if (!log.space().measure().fitsCleaned(destination.size(), retained.limit())) {
-                    throw log.space().full();
+            ByteBuffer retained = result.outputBuffer().flip();
+            differs = differs || !retained.equals(records.buffer().slice().limit(result.bytesRead()));
+            if (fits && retained.hasRemaining()) {
+                fits = makeRoom(destination.size(), retained.limit());
+                if (fits) {
+                    append(destination, result.maxOffset(), MemoryRecords.readableRecords(retained), source);
+                    log.space().appended(retained.limit());
+                    resources.throttle().accept(retained.limit());
                 }
-                append(destination, result.maxOffset(), MemoryRecords.readableRecords(retained), source);
-                resources.throttle().accept(retained.limit());
             }
         }
+        return new Copy(fits, differs);
+    }
+
+    /** Returns whether the copy may grow, if necessary after the removal of replaced and deleted files. */
+    private boolean makeRoom(long writtenBytes, long moreBytes) {
+        DiskSpace space = log.space();
+        if (space.measure().fitsCleaned(writtenBytes, moreBytes)) {
+            return true;
+        }
+        Set<Runnable> removals = space.waitingRemovals();
+        if (!removals.isEmpty()) {
+            resources.time().sleep(DiskSpace.REMOVAL_DELAY_MS);
+            removals.forEach(Runnable::run);
+        }
+        return space.measure().fitsCleaned(writtenBytes, moreBytes);
     }
 
     private void append(LogSegment destination, long maxOffset, MemoryRecords retained, LogSegment source)

@@ -6,11 +6,12 @@ import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SpaceLevel;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.common.HealthFinding;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +24,12 @@ public final class DiskReserve {
     public static final long CHECK_MS = 3_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
-    private static final String REMEDY =
-            "lower a topic's retention, run \"regent topic trim\" or \"regent topic delete\", or enlarge the disk";
-
-    /** Reads in flight get this long to finish before the files of deleted records go. */
-    private static final long REMOVAL_DELAY_MS = 1_000;
+    private static final HealthFinding.Kind NEAR = new HealthFinding.Kind(
+            "disk-near-reserve",
+            "a disk of {} has {} MB of free space, and will refuse producers at its reserve of {} MB; {}");
+    private static final HealthFinding.Kind SHORT = new HealthFinding.Kind(
+            "disk-short",
+            "a disk of {} has {} MB of free space, and refuses producers to keep its reserve of {} MB; {}");
 
     private final LogManager manager;
     private final LogDirectories directories;
@@ -43,9 +45,10 @@ public final class DiskReserve {
 
     /** Sets each directory's reserve, before the logs are opened. */
     public void keep(long bytes) {
-        directories
-                .live()
-                .forEach(dir -> dir.space().reserve(bytes, () -> environment.later("disk-level", this::report, 0)));
+        for (LogDirectory dir : directories.live()) {
+            dir.space().freeSpace().watch(environment, manager::logsAndCopies);
+            dir.space().reserve(bytes, () -> environment.later("disk-level", this::report, 0));
+        }
     }
 
     /** Sets the one listener, which is called when {@link #isShort} may have changed. */
@@ -65,7 +68,7 @@ public final class DiskReserve {
             manager.deleteOldSegments();
             directories.live().stream()
                     .flatMap(dir -> dir.space().waitingRemovals().stream())
-                    .forEach(removal -> environment.later("delete-file", removal, REMOVAL_DELAY_MS));
+                    .forEach(removal -> environment.later("delete-file", removal, DiskSpace.REMOVAL_DELAY_MS));
         }
     }
 
@@ -87,37 +90,43 @@ public final class DiskReserve {
                         dir.path(),
                         now.freeBytes() >> 20,
                         now.reserveBytes() >> 20,
-                        REMEDY);
+                        remedy(dir));
             }
         }
     }
 
     /**
-     * Returns a clause for each disk that is near its reserve or has reached it. It names no path, and never blocks.
+     * Reports the disks that are near their reserve or have reached it, and the logs that the cleaner fails to shrink.
+     * It names no path, and never blocks.
      */
-    public List<String> warnings(String broker) {
-        List<String> clauses = new ArrayList<>();
+    public List<HealthFinding> findings(String broker) {
+        List<HealthFinding> findings = new ArrayList<>(manager.cleaner().warnings(broker));
         for (LogDirectory dir : directories.live()) {
             DiskSpace.Reading now = dir.space().last();
-            boolean reached = now.level().reaches(SpaceLevel.SHORT);
-            if (reached || isNear(now, () -> bytesIn(dir))) {
-                clauses.add("a disk of " + broker + " has " + (now.freeBytes() >> 20) + " MB of free space, and "
-                        + (reached ? "refuses producers to keep" : "will refuse producers at") + " its reserve of "
-                        + (now.reserveBytes() >> 20) + " MB; " + REMEDY);
+            // A large disk that is mostly filled by something else, as on a laptop, is no reason to warn.
+            if (now.isNearReserve()
+                    || (now.freeBytes() < 0.15 * now.totalBytes() && now.freeBytes() < bytesIn(dir, log -> true))) {
+                HealthFinding.Kind kind = now.level().reaches(SpaceLevel.SHORT) ? SHORT : NEAR;
+                findings.add(kind.of(broker, now.freeBytes() >> 20, now.reserveBytes() >> 20, remedy(dir)));
             }
         }
-        return clauses.stream().distinct().toList();
+        return findings.stream().distinct().toList();
     }
 
-    /** A large disk that is mostly filled by something else, as on a laptop, is no reason to warn. */
-    static boolean isNear(DiskSpace.Reading now, LongSupplier logBytes) {
-        return now.isNearReserve()
-                || (now.freeBytes() < 0.15 * now.totalBytes() && now.freeBytes() < logBytes.getAsLong());
+    public List<String> warnings(String broker) {
+        return findings(broker).stream().map(HealthFinding::sentence).toList();
     }
 
-    private long bytesIn(LogDirectory dir) {
+    /** A topic that is only compacted ignores its retention, and its oldest records may be live. */
+    private String remedy(LogDirectory dir) {
+        return bytesIn(dir, log -> !log.config().delete) > bytesIn(dir, log -> log.config().delete)
+                ? "lower min.cleanable.dirty.ratio or min.compaction.lag.ms of its compacted topics, or enlarge the disk"
+                : "lower a topic's retention, run \"regent topic trim\" or \"regent topic delete\", or enlarge the disk";
+    }
+
+    private long bytesIn(LogDirectory dir, Predicate<PartitionLog> counts) {
         return manager.allLogs().stream()
-                .filter(log -> log.logDir().equals(dir.path()))
+                .filter(log -> log.logDir().equals(dir.path()) && counts.test(log))
                 .mapToLong(PartitionLog::sizeInBytes)
                 .sum();
     }

@@ -168,6 +168,11 @@ public final class LogManager implements AutoCloseable {
                 "Opened {} logs in {} ms",
                 found.logs().size(),
                 environment.time().hiResClockMs() - startMs);
+        for (LogDirectory dir : directories.live()) {
+            // Blocks that XFS has set aside can outlast a restart, and only an audit of open logs finds them.
+            dir.space().freeSpace().forget();
+            dir.space().measure();
+        }
         housekeeping.start(failureListener);
     }
 

@@ -1,0 +1,130 @@
+package io.regent.broker.log;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells how much can still be written to a log directory. Any thread may call it.
+ *
+ * <p>Two file systems report something else. XFS sets aside blocks behind each growing file, often as many as the file
+ * has, and counts them as used until a write would fail. btrfs counts a write only when it reaches the disk. On these
+ * two, an audit in the background finds the true figure, from which later writes are subtracted. So a low reading
+ * counts only once it is confirmed, and no append waits for that.
+ */
+public final class FreeSpace {
+    private static final Logger LOG = LoggerFactory.getLogger(FreeSpace.class);
+
+    /** How often the space is read, on average, while as much is written as is reported free. */
+    private static final int READINGS = 64;
+
+    /** How often it is audited meanwhile. This also bounds the error between two audits. */
+    private static final int AUDITS = 8;
+
+    /** A smaller change is worth neither an audit nor a truncation. */
+    static final int MIN_BYTES = 128 << 10;
+
+    private record Audit(long reportedBytes, long freeBytes, long writtenBytes) {}
+
+    private final File dir;
+    private final LongAdder written = new LongAdder();
+    private final AtomicBoolean auditing = new AtomicBoolean();
+    private volatile Optional<FileStore> disk = Optional.empty();
+    private volatile Runnable auditLater = () -> {};
+    private volatile Audit audit = new Audit(0, 0, 0);
+    private volatile long reportedBytes = Long.MAX_VALUE;
+
+    FreeSpace(File dir) {
+        this.dir = dir;
+    }
+
+    /** Starts the audits if the file system needs them. */
+    public void watch(LogEnvironment environment, Supplier<Collection<PartitionLog>> logs) {
+        try {
+            disk = Optional.of(Files.getFileStore(dir.toPath()))
+                    .filter(store -> store.type().matches("xfs|btrfs"));
+        } catch (IOException e) {
+            LOG.debug("Cannot identify the file system of {}", dir, e);
+        }
+        forget();
+        auditLater =
+                () -> environment.later("audit-disk", () -> audit(environment.spaceIn(dir.getPath()), logs.get()), 0);
+    }
+
+    /** Counts a write, and returns whether to read the space now. Chance decides, so no append has to sum up. */
+    boolean wrote(int bytes) {
+        written.add(bytes);
+        return ThreadLocalRandom.current().nextLong(reportedBytes / READINGS + 1) < bytes;
+    }
+
+    /** Below {@code floorBytes} the reported space counts, since XFS takes nothing back for a mapped index. */
+    long read(long floorBytes) {
+        Audit last = audit;
+        long reported = dir.getUsableSpace();
+        long since = written.sum() - last.writtenBytes();
+        reportedBytes = reported;
+        long drift = Math.max(since, Math.abs(reported - last.reportedBytes()));
+        if (disk.isPresent()
+                && drift > Math.max(MIN_BYTES, last.reportedBytes() / AUDITS)
+                && !auditing.getAndSet(true)) {
+            auditLater.run();
+        }
+        return switch (type()) {
+            case "xfs" -> reported < floorBytes ? reported : Math.max(reported, last.freeBytes() - since);
+            case "btrfs" -> Math.clamp(last.freeBytes() - since, 0, reported);
+            default -> reported;
+        };
+    }
+
+    /** Trusts the reported space until the next audit. It is exact when a write has just failed for lack of space. */
+    public void forget() {
+        audit = new Audit(0, dir.getUsableSpace(), written.sum());
+    }
+
+    private String type() {
+        return disk.map(FileStore::type).orElse("");
+    }
+
+    private void audit(DiskSpace space, Collection<PartitionLog> all) {
+        try {
+            var logs = all.stream()
+                    .filter(log -> log.space().freeSpace().disk.equals(disk)
+                            && log.store().isReadable());
+            long writtenBefore = written.sum();
+            long before = dir.getUsableSpace();
+            long released = 0;
+            if (type().equals("btrfs")) {
+                logs.forEach(PartitionLog::flush);
+            } else if (before
+                    < Math.max(dir.getTotalSpace() / 5.0, 4.0 * space.last().reserveBytes())) {
+                // A higher reading cannot lead to a warning before the next audit.
+                released =
+                        logs.mapToLong(log -> log.maintenance().releaseBlocks()).sum();
+            }
+            // The lock keeps the result out of the reading that follows a failed write.
+            synchronized (space) {
+                // Appends may have set the released blocks aside again, and have hidden some of them from the count. So
+                // the
+                // former figure stands until an audit releases too little to explain the difference.
+                long after = dir.getUsableSpace();
+                long expected = audit.freeBytes() - (writtenBefore - audit.writtenBytes());
+                audit = new Audit(
+                        before,
+                        Math.clamp(Math.max(expected, before + released), after, after + 4 * released),
+                        writtenBefore);
+            }
+        } finally {
+            auditing.set(false);
+        }
+        space.measure();
+    }
+}

@@ -54,7 +54,7 @@ public enum WriteRefusal {
         if (fromProducer && leader.lacksSpace()) {
             return SHORT_OF_SPACE;
         }
-        if (fromProducer && acksAll && leader.lacksConfirmedTime() && leader.minIsr() > 1) {
+        if (fromProducer && acksAll && leader.lacksConfirmedTime()) {
             return UNCONFIRMED_TIME;
         }
         return NONE;

@@ -233,20 +233,17 @@ public final class BrokerAssembly {
         // ZooKeeper is read in the background, while the server is created and the log directories are locked.
         CompletableFuture<ClusterConnection> connecting = connectToZooKeeper();
         CompletableFuture<InitialState> reading = connecting.thenCompose(cluster -> InitialState.read(config, cluster));
-        CompletableFuture<NodeClock> comparing = connecting.thenCompose(NodeClock::start);
+        NodeClock timeOfDay = new NodeClock();
+        CompletableFuture<?> comparing = connecting.thenCompose(cluster -> timeOfDay.start(cluster.session()));
         Policies policies = loadPlugins();
         RequestServer server = parts.keep("listeners", new RequestServer(PartSettings.network(config)));
-        // Nothing reads this clock before the logs are opened, and the first comparison has ended by then.
-        Storage storage = lockLogDirs(ExpiryClock.of(
-                () -> comparing.join().earlierMs(),
-                () -> comparing.join().laterMs(),
-                () -> comparing.join().awaitsPeer()));
+        Storage storage = lockLogDirs(timeOfDay);
         Metrics sensors = openSensors();
         AdminListener admin = new AdminListener(config, parts);
         admin.open(sensors);
         InitialState initial = StartupCalls.await(reading);
         ClusterConnection cluster = connecting.join();
-        NodeClock timeOfDay = StartupCalls.await(comparing);
+        StartupCalls.await(comparing);
 
         FeatureMirror features = followFeatures(cluster);
         int brokerId = BrokerIdentity.decide(config, cluster.znodes());
@@ -464,11 +461,8 @@ public final class BrokerAssembly {
     /** A controller-only node may be able to reach the brokers only on the control plane. */
     private void compareClocks(Member self, NodeClock timeOfDay) {
         OutgoingSecurity security = config.hasBrokerRole() ? self.outgoing() : self.control();
-        PeerClocks peers = new PeerClocks(
-                self.registration(),
-                security,
-                () -> config.hasBrokerRole() && metadata.mayHaveReplicasBeside(self.id()));
-        timeOfDay.compareWithPeers(peers, metadata, startExecutor("peer-clocks"));
+        PeerClocks peers = new PeerClocks(self.registration(), config.hasBrokerRole(), security, metadata);
+        timeOfDay.compareWithPeers(self.cluster(), peers, startExecutor("peer-clocks"));
     }
 
     private LocalControllerNode createController(Member self) {
@@ -892,7 +886,7 @@ public final class BrokerAssembly {
             Member self, BrokerShortage shortage, LocalControllerNode controller, NodeClock timeOfDay) {
         findings.addProblems(controller::incompatibleNodes);
         findings.addProblems(() -> shortage.problems(System.nanoTime()));
-        findings.addWarnings(() -> timeOfDay.warning(nameOf(self)).stream().toList());
+        findings.warningsFrom(() -> timeOfDay.warning(nameOf(self)).stream().toList());
         // The file of a controller-only node need not have the brokers' replication factors.
         if (config.hasBrokerRole()) {
             findings.addWarnings(shortage::warnings);

@@ -1,233 +1,119 @@
 package io.regent.broker.cluster;
 
-import io.regent.common.ExpiryClock;
-import io.regent.zk.client.SessionThread;
-import java.time.Duration;
+import io.regent.broker.cluster.ClockSource.Remembered;
+import io.regent.broker.cluster.ClockSource.Sampled;
+import io.regent.broker.cluster.ClockSource.Unknown;
+import io.regent.broker.cluster.RemoteTime.Now;
+import io.regent.common.HealthFinding;
+import io.regent.common.HealthFinding.Kind;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
- * A node's time of day, compared with one other clock at each reading. Nothing expires before the first sample.
+ * The rule that chooses a node's time of day, as a pure value. The first of these cases decides what time is stored:
  *
- * <p>Any thread may read it. The session's thread takes the samples, until the session is closed.
+ * <ol>
+ *   <li>A broker on another machine confirms the node's time. Only then does that time alone let things expire.
+ *   <li>Two other brokers agree. ZooKeeper is never the second vote, because it may share any broker's machine.
+ *   <li>One clock has kept in step with the elapsed time since the last agreement, so the others have jumped.
+ *   <li>Nothing tells which clock is right. The latest counts, since it lets nothing expire early.
+ * </ol>
  */
-final class ComparedClock implements ExpiryClock {
-    private static final Logger LOG = LoggerFactory.getLogger(ComparedClock.class);
+record ComparedClock(ClockSource zooKeeper, ClockSource peers, Now now) {
+    /** After a restart of the whole cluster, dead brokers stay registered until their sessions expire. */
+    static final long QUIET_MS = 60_000;
 
-    static final long TICK_MS = RemoteTime.MAX_STEP_MS / 2;
+    private static final String EFFECT = "so records and offsets may be kept longer; ";
+    private static final Kind UNREAD = new Kind("clock-unread", "{} cannot read {}'s clock, " + EFFECT + "{}");
+    private static final Kind DIFFERS = new Kind("clock-differs", "the clock of {} is {} {} {}'s, {}");
 
-    /** A jump of this node's clock shows without a new sample, so samples only have to keep up with drift. */
-    static final int TICKS_PER_SAMPLE = 600;
-
-    static final int TICKS_PER_SAMPLE_IN_DOUBT = 5;
-
-    /**
-     * A sample of ZooKeeper's clock is a write. On slow disks each write can cost ZooKeeper its leader, so a sample at
-     * each new connection would keep the ensemble from ever serving a failover.
-     */
-    static final int CALM_TICKS = 15;
-
-    /** A reading of the other clock, with the name that warnings use for its owner. */
-    record Sample(String owner, long timeMs) {}
-
-    private final SessionThread thread;
-    private final int quietTicks;
-
-    private volatile Optional<RemoteTime> known = Optional.empty();
-    private volatile String owner;
-    private volatile boolean hasNoOtherClock;
-    private volatile boolean isOverdue;
-
-    /** Whether the known time is that of a clock that disagreed, and can no longer be read. */
-    private volatile boolean isRemembered;
-
-    private Supplier<CompletableFuture<Optional<Sample>>> samples;
-    private long ticks;
-    private long calmTick;
-    private long expectedSinceTick;
-    private int ticksSinceSample;
-    private boolean isSampling;
-    private boolean isSampleOutdated;
-    private boolean hasFailed;
-    private boolean hasWarned;
-
-    /** @param quietTicks for how long the lack of a first sample causes no warning */
-    ComparedClock(SessionThread thread, String owner, int quietTicks) {
-        this.thread = thread;
-        this.owner = owner;
-        this.quietTicks = quietTicks;
-        this.isOverdue = quietTicks == 0;
-    }
-
-    /**
-     * The future completes when the first sample has been taken or has failed.
-     *
-     * @param source reads the other clock; an empty result means that there is none, so the node's own is trusted
-     */
-    CompletableFuture<Void> start(Supplier<CompletableFuture<Optional<Sample>>> source) {
-        samples = source;
-        CompletableFuture<Void> started = new CompletableFuture<>();
-        thread.execute(() -> sample(() -> started.complete(null)));
-        thread.schedule(TICK_MS, this::tick);
-        return started;
-    }
-
-    /** Takes no sample for {@link #CALM_TICKS}, and then takes one. Only the session's thread may call it. */
-    void sampleWhenCalm() {
-        calmTick = ticks + CALM_TICKS;
-        sampleSoon();
-    }
-
-    private void sampleSoon() {
-        ticksSinceSample = TICKS_PER_SAMPLE;
-    }
-
-    /** The session's thread calls this when another clock may have become available. */
-    void sampleUnlessConfirmed() {
-        if (isSampling) {
-            sampleSoon();
-        } else if (!isConfirmed()) {
-            sample(() -> {});
+    long earlierMs() {
+        if (confirmation().isPresent()) {
+            return now.ownMs();
         }
-    }
-
-    /** Stops trusting the node's own clock alone, until the next sample. Only the session's thread may call it. */
-    void expectOtherClock() {
-        // A sample that is under way may have found no other clock.
-        isSampleOutdated = isSampling;
-        sampleSoon();
-        if (hasNoOtherClock) {
-            expectedSinceTick = ticks;
-            isOverdue = quietTicks == 0;
-            hasNoOtherClock = false;
+        if (peers instanceof Unknown
+                || (zooKeeper instanceof Unknown && peers.times().isEmpty())) {
+            return 0;
         }
+        Stream<RemoteTime> times = majority().map(Stream::of).orElseGet(this::times);
+        return times.mapToLong(time -> time.earlierMs(now)).reduce(now.ownMs(), Math::min);
     }
 
-    boolean hasSample() {
-        return known.isPresent();
+    long laterMs() {
+        Optional<RemoteTime> winner = confirmation().or(this::majority).or(this::steady);
+        return winner.isPresent()
+                ? winner.get().timeMs(now)
+                : times().mapToLong(time -> time.timeMs(now)).reduce(now.ownMs(), Math::max);
     }
 
-    @Override
-    public long earlierMs() {
-        long ownMs = thread.timeOfDayMs();
-        return hasNoOtherClock
-                ? ownMs
-                : now().map(time -> time.earlierMs(ownMs)).orElse(0L);
+    boolean hasJumped() {
+        return confirmation().isEmpty() && (peers.isOvertaken(now) || zooKeeper.isOvertaken(now));
     }
 
-    @Override
-    public long laterMs() {
-        // Appends to topics with LogAppendTime call this method, so it avoids boxing.
-        Optional<RemoteTime> last = known;
-        return last.isEmpty()
-                ? thread.timeOfDayMs()
-                : last.get().at(thread.nowMs()).laterMs(thread.timeOfDayMs());
+    private Optional<RemoteTime> confirmation() {
+        return peers.agreed()
+                .filter(time -> time.confirms(now)
+                        && (peers instanceof Remembered || peers.times().contains(time)));
     }
 
-    private Optional<RemoteTime> now() {
-        return known.map(time -> time.at(thread.nowMs()));
+    private Optional<RemoteTime> majority() {
+        return votes(peers)
+                .filter(one -> votes(peers)
+                        .anyMatch(two -> two.agreesWith(one) && !two.machine().equals(one.machine())))
+                .findFirst();
     }
 
-    Optional<String> warning(String node) {
-        long ownMs = thread.timeOfDayMs();
-        Optional<RemoteTime> time = now();
-        if (time.isEmpty()) {
-            return hasNoOtherClock || !isOverdue
-                    ? Optional.empty()
-                    : Optional.of(node + " cannot read " + owner + "'s clock, so nothing expires there; check that "
-                            + owner + " runs, and the node's connections and rights");
+    private Optional<RemoteTime> steady() {
+        return peers.agreed()
+                .or(() ->
+                        zooKeeper.agreed().filter(time -> peers.times().stream().allMatch(time::agreesWith)))
+                .flatMap(agreed -> Stream.concat(votes(peers), votes(zooKeeper))
+                        .filter(agreed::agreesWith)
+                        .findFirst()
+                        .or(() -> Optional.of(agreed).filter(time -> time.skewMs(now) == 0)));
+    }
+
+    private static Stream<RemoteTime> votes(ClockSource source) {
+        return source instanceof Sampled ? source.times().stream() : Stream.empty();
+    }
+
+    private Stream<RemoteTime> times() {
+        return Stream.concat(zooKeeper.times().stream(), peers.times().stream());
+    }
+
+    Optional<HealthFinding> warning(String node) {
+        if (confirmation().isPresent()) {
+            String advice = " confirms it; synchronize ZooKeeper's clock, for example with NTP";
+            return difference(node, zooKeeper, "but " + confirmation().get().owner() + advice);
         }
-        long skewMs = time.get().skewMs(ownMs);
-        return skewMs == 0
-                ? Optional.empty()
-                : Optional.of("the clock of " + node + " is "
-                        + roughly(Duration.ofMillis(skewMs).abs())
-                        + (skewMs > 0 ? " ahead of" : " behind")
-                        + " " + owner + "'s, so records and offsets may be kept longer; " + advice(node));
-    }
-
-    private String advice(String node) {
-        String synchronize = "synchronize both clocks, for example with NTP";
-        return isRemembered
-                ? synchronize + "; " + owner + " no longer tells its time, so restart " + node
-                        + " if its own clock is right"
-                : synchronize;
-    }
-
-    private static String roughly(Duration time) {
-        if (time.toDays() >= 2) {
-            return time.plusHours(12).toDays() + " days";
+        if (peers instanceof Unknown(String owners, long sinceMs) && now.minElapsedMs() - sinceMs >= QUIET_MS) {
+            String advice = ", check the connections, or move the replicas off brokers that will not return";
+            return Optional.of(UNREAD.of(node, "another broker", "start " + owners + advice));
         }
-        if (time.toHours() >= 2) {
-            return time.plusMinutes(30).toHours() + " hours";
+        if (earlierMs() == 0 && !(peers instanceof Unknown)) {
+            return Optional.of(UNREAD.of(node, "ZooKeeper", "check the connection, and the ACL of /brokers/seqid"));
         }
-        return time.toMinutes() >= 2
-                ? time.plusSeconds(30).toMinutes() + " minutes"
-                : time.plusMillis(500).toSeconds() + " seconds";
+        String advice = EFFECT + "synchronize both clocks, for example with NTP";
+        String absent = "; that broker no longer tells its time, so start it, or move its replicas and restart " + node;
+        return difference(node, zooKeeper, advice)
+                .or(() -> difference(node, peers, peers instanceof Remembered ? advice + absent : advice));
     }
 
-    private boolean isConfirmed() {
-        return now().filter(time -> time.confirms(thread.timeOfDayMs())).isPresent();
+    private Optional<HealthFinding> difference(String node, ClockSource source, String advice) {
+        return source.times().stream()
+                .findFirst()
+                .filter(any -> source.disagrees(now))
+                .map(time -> {
+                    String skew = roughly(Math.abs(time.skewMs(now)));
+                    return DIFFERS.of(node, skew, time.skewMs(now) > 0 ? "ahead of" : "behind", time.owner(), advice);
+                });
     }
 
-    private void tick() {
-        thread.schedule(TICK_MS, this::tick);
-        known = now();
-        ticks++;
-        isOverdue = ticks - expectedSinceTick >= quietTicks;
-        boolean isInDoubt = hasWarned || (hasNoOtherClock ? hasFailed : !isConfirmed());
-        ticksSinceSample++;
-        if (!isSampling
-                && ticks >= calmTick
-                && ticksSinceSample >= (isInDoubt ? TICKS_PER_SAMPLE_IN_DOUBT : TICKS_PER_SAMPLE)) {
-            sample(() -> {});
-        }
-    }
-
-    private void sample(Runnable then) {
-        isSampling = true;
-        isSampleOutdated = false;
-        ticksSinceSample = 0;
-        long sentMs = thread.nowMs();
-        var unused = samples.get()
-                .whenCompleteAsync(
-                        (sample, failure) -> {
-                            isSampling = false;
-                            hasFailed = failure != null;
-                            if (failure == null) {
-                                adopt(sample, sentMs);
-                            } else if (known.isEmpty() && !hasNoOtherClock && isOverdue && !hasWarned) {
-                                LOG.warn("Cannot read {}'s clock: {}", owner, failure.getMessage());
-                            }
-                            logChange();
-                            then.run();
-                        },
-                        thread);
-    }
-
-    private void adopt(Optional<Sample> sample, long sentMs) {
-        isRemembered = sample.isEmpty()
-                && now().filter(time -> time.skewMs(thread.timeOfDayMs()) != 0).isPresent();
-        if (isRemembered) {
-            // The own clock does not become right because the only broker that tells its time is restarting.
-            return;
-        }
-        sample.ifPresent(taken -> owner = taken.owner());
-        known = sample.map(taken -> RemoteTime.sampled(taken.timeMs(), sentMs, thread.nowMs()));
-        hasNoOtherClock = sample.isEmpty() && !isSampleOutdated;
-    }
-
-    /** Only a new sample tells a wrong clock from a machine that was suspended, so the log waits for the attempt. */
-    private void logChange() {
-        Optional<String> warning = warning("this node");
-        if (warning.isPresent() && !hasWarned) {
-            LOG.warn("The time of day is in doubt: {}", warning.get());
-        } else if (warning.isEmpty() && hasWarned) {
-            LOG.info("The clock of this node is no longer in conflict with {}'s", owner);
-        }
-        hasWarned = warning.isPresent();
+    private static String roughly(long ms) {
+        var units = Stream.of(TimeUnit.DAYS, TimeUnit.HOURS, TimeUnit.MINUTES).filter(each -> ms >= each.toMillis(2));
+        TimeUnit unit = units.findFirst().orElse(TimeUnit.SECONDS);
+        return Math.round((double) ms / unit.toMillis(1)) + " " + unit.name().toLowerCase(Locale.ROOT);
     }
 }

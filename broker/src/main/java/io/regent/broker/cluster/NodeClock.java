@@ -1,9 +1,9 @@
 package io.regent.broker.cluster;
 
-import io.regent.broker.cluster.ComparedClock.Sample;
+import io.regent.broker.cluster.RemoteTime.Now;
 import io.regent.broker.metadata.BrokerMetadata;
-import io.regent.broker.metadata.MetadataCache;
 import io.regent.common.ExpiryClock;
+import io.regent.common.HealthFinding;
 import io.regent.metadata.znode.PersistentZnodes;
 import io.regent.zk.client.SessionThread;
 import io.regent.zk.client.ZkHandle;
@@ -14,117 +14,142 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.utils.Time;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * A node's time of day, compared with ZooKeeper's and with another broker's. ZooKeeper's alone would not do, because
- * its leader may run on this node's machine. Any thread may read it.
- */
+/** Takes the samples for a {@link ComparedClock} on the session's thread. Any thread may read the time. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed attempt becomes a state of its source.
 public final class NodeClock implements ExpiryClock {
+    private static final Logger LOG = LoggerFactory.getLogger(ComparedClock.class);
+
     /**
      * ZooKeeper tells its time only in the result of a write. This znode exists only within one transaction. Nobody
      * watches its parent, and a node that may not write to {@code /regent} may still write there.
      */
     private static final String PROBE = PersistentZnodes.BROKER_SEQUENCE + "/clock";
 
-    /** After a restart of the whole cluster, dead brokers stay registered until their sessions expire. */
-    private static final int QUIET_TICKS_WITHOUT_PEERS = 60;
+    /** On slow disks each write can cost ZooKeeper its leader, so a new connection must last before it is probed. */
+    private static final long CALM_MS = 15_000;
 
-    private final ClusterConnection cluster;
-    private final ComparedClock byZooKeeper;
-    private final ComparedClock byPeer;
-    private volatile BooleanSupplier peersTellNoTime = () -> false;
+    private static final long ATTEMPT_TIMEOUT_MS = 60_000;
 
-    private NodeClock(ClusterConnection cluster) {
-        this.cluster = cluster;
-        SessionThread thread = cluster.session().thread();
-        this.byZooKeeper = new ComparedClock(thread, "ZooKeeper", 0);
-        this.byPeer = new ComparedClock(thread, "another broker", QUIET_TICKS_WITHOUT_PEERS);
-    }
+    private final ClockSampler zooKeeper = new ClockSampler();
+    private final ClockSampler peers = new ClockSampler();
+    private volatile Now lastTick = new Now(0, Time.SYSTEM.hiResClockMs(), 0, 0);
+    private volatile Runnable pollPeers = () -> {};
+    private Optional<HealthFinding.Kind> logged = Optional.empty();
 
-    /**
-     * The future completes when the first sample of ZooKeeper's clock has been taken or has failed. It never fails.
-     * Nothing expires before {@link #compareWithPeers} is called.
-     */
-    public static CompletableFuture<NodeClock> start(ClusterConnection cluster) {
-        NodeClock clock = new NodeClock(cluster);
-        ZkSession session = cluster.session();
-        // The time comes from ZooKeeper's leader, and a change of the leader closes all connections.
+    /** The future completes when the first sample of ZooKeeper's clock has been taken or has failed. */
+    public CompletableFuture<?> start(ZkSession session) {
         session.addListener(new ZkSession.Listener() {
             @Override
             public void began(ZkHandle handle) {
-                reconnected(handle);
+                zooKeeper.reset(ClockSource::inNewSession, elapsedMs() + CALM_MS);
+                peers.reset(ClockSource::inNewSession, 0);
             }
 
             @Override
             public void reconnected(ZkHandle handle) {
-                clock.byZooKeeper.sampleWhenCalm();
+                // The time comes from ZooKeeper's leader, and a change of the leader closes all connections.
+                zooKeeper.reset(ClockSource::failed, elapsedMs() + CALM_MS);
             }
         });
-        return clock.byZooKeeper
-                .start(() -> readTime(session).thenApply(ms -> Optional.of(new Sample("ZooKeeper", ms))))
-                .thenApply(done -> clock);
+        return CompletableFuture.completedFuture(session).thenComposeAsync(this::tick, session.thread());
     }
 
-    /** Makes one attempt. A repetition would be the first write of the next connection, ahead of a failover's. */
-    private static CompletableFuture<Long> readTime(ZkSession session) {
+    private CompletableFuture<?> tick(ZkSession session) {
+        session.thread().schedule(Now.MAX_STEP_MS / 2, () -> tick(session));
+        lastTick = now();
+        pollPeers.run();
+        CompletableFuture<?> probing = zooKeeper.poll(now(), () -> attempt(session, this::probe));
+        logChange(compared());
+        return probing;
+    }
+
+    private static <T> CompletableFuture<T> attempt(ZkSession session, Function<ZkHandle, CompletableFuture<T>> call) {
         return session.handle()
                 .filter(any -> session.isConnected())
-                .map(NodeClock::probe)
-                .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("there is no connection")));
+                .map(call)
+                .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("there is no connection")))
+                .orTimeout(ATTEMPT_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .whenCompleteAsync((result, failure) -> LOG.debug("Sampled a clock", failure), session.thread());
     }
 
-    private static CompletableFuture<Long> probe(ZkHandle handle) {
-        return handle.multi(List.of(
-                        ZnodeAcls.create(PROBE, new byte[0], CreateMode.PERSISTENT),
-                        Op.setData(PROBE, new byte[0], -1),
-                        Op.delete(PROBE, -1)))
-                .thenApply(results ->
-                        ((OpResult.SetDataResult) results.get(1)).getStat().getMtime());
+    private CompletableFuture<UnaryOperator<ClockSource>> probe(ZkHandle handle) {
+        Now sent = now();
+        Op create = ZnodeAcls.create(PROBE, new byte[0], CreateMode.PERSISTENT);
+        return handle.multi(List.of(create, Op.setData(PROBE, new byte[0], -1), Op.delete(PROBE, -1)))
+                .thenApply(results -> ((OpResult.SetDataResult) results.get(1)).getStat())
+                .thenApply(stat -> RemoteTime.sampled("ZooKeeper", "ZooKeeper", stat.getMtime(), sent, now()))
+                .thenApply(time -> source -> source.sampled(List.of(time), now()));
     }
 
     /** Begins to ask other brokers for their time, on the executor. It does not wait for them. */
-    public void compareWithPeers(PeerClocks peers, MetadataCache metadata, Executor executor) {
-        peersTellNoTime = peers::tellNoTime;
-        var unused = byPeer.start(() -> cluster.znodes().brokers().thenApplyAsync(peers::sample, executor));
+    public void compareWithPeers(ClusterConnection cluster, PeerClocks clocks, Executor executor) {
+        Function<ZkHandle, CompletableFuture<UnaryOperator<ClockSource>>> ask =
+                any -> cluster.znodes().brokers().thenApplyAsync(all -> clocks.sample(all, this::now), executor);
+        pollPeers = () -> peers.poll(now(), () -> attempt(cluster.session(), ask));
+        SessionThread thread = cluster.session().thread();
+        thread.execute(pollPeers);
         AtomicReference<Set<BrokerMetadata>> alive = new AtomicReference<>(Set.of());
-        metadata.addListener((now, deleted) -> {
-            Set<BrokerMetadata> brokers = Set.copyOf(now.aliveBrokers());
+        clocks.metadata().addListener((snapshot, deleted) -> {
+            Set<BrokerMetadata> brokers = Set.copyOf(snapshot.aliveBrokers());
             boolean hasJoined = !alive.getAndSet(brokers).containsAll(brokers);
-            if (brokers.size() > 1 && awaitsPeer() && peers.areExpected()) {
-                cluster.session().thread().execute(byPeer::expectOtherClock);
-            }
-            if (hasJoined) {
-                cluster.session().thread().execute(byPeer::sampleUnlessConfirmed);
+            boolean isExpected = brokers.size() > 1 && peers.state().isUnheard() && clocks.areExpected();
+            if (isExpected || hasJoined) {
+                thread.execute(() -> peers.reset(old -> isExpected ? old.awaiting("another broker", now()) : old, 0));
+                thread.execute(pollPeers);
             }
         });
     }
 
-    @Override
-    public boolean awaitsPeer() {
-        return !byPeer.hasSample() && !peersTellNoTime.getAsBoolean();
+    private void logChange(ComparedClock clock) {
+        Optional<HealthFinding> warning = clock.warning("this node");
+        if (!clock.hasJumped() && !logged.equals(warning.map(HealthFinding::kind))) {
+            logged = warning.map(HealthFinding::kind);
+            warning.ifPresentOrElse(
+                    found -> LOG.warn("The time of day is in doubt: {}", found.sentence()),
+                    () -> LOG.info("The clock of this node is no longer in conflict with another"));
+        }
+    }
+
+    private Now now() {
+        return lastTick.next(System.currentTimeMillis(), Time.SYSTEM.hiResClockMs());
+    }
+
+    private ComparedClock compared() {
+        return new ComparedClock(zooKeeper.state(), peers.state(), now());
     }
 
     @Override
     public long earlierMs() {
-        return Math.min(byZooKeeper.earlierMs(), byPeer.earlierMs());
+        return compared().earlierMs();
     }
 
     @Override
     public long laterMs() {
-        return Math.max(byZooKeeper.laterMs(), byPeer.laterMs());
+        return compared().laterMs();
     }
 
-    /**
-     * Returns a clause that says what is wrong with the clocks, and what to do.
-     *
-     * @param node how the clause calls this node
-     */
-    public Optional<String> warning(String node) {
-        return byZooKeeper.warning(node).or(() -> byPeer.warning(node));
+    @Override
+    public long elapsedMs() {
+        return now().minElapsedMs();
+    }
+
+    @Override
+    public boolean awaitsSample(boolean needsPeer) {
+        return (needsPeer && peers.state().isUnheard()) || compared().hasJumped();
+    }
+
+    public Optional<HealthFinding> warning(String node) {
+        return compared().warning(node);
     }
 }

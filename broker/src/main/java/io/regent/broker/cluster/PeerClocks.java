@@ -3,23 +3,24 @@ package io.regent.broker.cluster;
 import io.regent.broker.api.routing.TimeOfDayTag;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
-import io.regent.broker.cluster.ComparedClock.Sample;
+import io.regent.broker.cluster.RemoteTime.Now;
+import io.regent.broker.metadata.MetadataCache;
 import io.regent.metadata.BrokerRegistration;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.utils.Time;
 
 /** Asks other brokers for their time of day. Its calls block, and it keeps no connection open. */
-public final class PeerClocks {
+public record PeerClocks(BrokerRegistration self, boolean isBroker, OutgoingSecurity security, MetadataCache metadata) {
     static final int MAX_ASKED = 5;
     private static final int TIMEOUT_MS = 3_000;
 
@@ -28,35 +29,12 @@ public final class PeerClocks {
         Optional<Long> timeOf(Node broker) throws IOException;
     }
 
-    private final BrokerRegistration self;
-    private final OutgoingSecurity security;
-    private final BooleanSupplier areExpected;
-    private volatile boolean tellNoTime;
-
-    /**
-     * @param areExpected whether other brokers may have replicas, and so are worth waiting for if none is registered
-     */
-    public PeerClocks(BrokerRegistration self, OutgoingSecurity security, BooleanSupplier areExpected) {
-        this.self = self;
-        this.security = security;
-        this.areExpected = areExpected;
-    }
-
+    /** Brokers with replicas count even while they are away, since they will adopt what this one has deleted. */
     boolean areExpected() {
-        return areExpected.getAsBoolean();
+        return isBroker && metadata.mayHaveReplicasBeside(self.id());
     }
 
-    /** Whether the last responses came only from brokers that never tell their time, such as Kafka's. */
-    boolean tellNoTime() {
-        return tellNoTime;
-    }
-
-    /**
-     * Returns empty if the cluster has no other clock.
-     *
-     * @throws UncheckedIOException if it may have other brokers, but none responds
-     */
-    Optional<Sample> sample(List<BrokerRegistration> registered) {
+    UnaryOperator<ClockSource> sample(List<BrokerRegistration> registered, Supplier<Now> now) {
         List<BrokerRegistration> shuffled = new ArrayList<>(registered);
         Collections.shuffle(shuffled);
         List<Node> others = shuffled.stream()
@@ -66,13 +44,19 @@ public final class PeerClocks {
                 .flatMap(broker -> address(broker).stream())
                 .toList();
         String ownHost = address(self).map(Node::host).orElse("");
-        if (others.isEmpty() && areExpected()) {
-            // When the others return, they adopt whatever this broker has deleted by its own clock.
-            throw new UncheckedIOException(new IOException("no other broker is registered"));
-        }
-        Optional<Sample> sample = nearest(witnesses(others, ownHost), this::ask, System::currentTimeMillis);
-        tellNoTime = sample.isEmpty() && !others.isEmpty();
-        return sample;
+        return askEach(witnesses(others, ownHost), ownHost, this::ask, now).orElseGet(() -> {
+            String absent = namesOfAbsent(others);
+            return source -> others.isEmpty() && !areExpected()
+                    ? source.withoutClock(new ClockSource.Alone(), now.get())
+                    : source.awaiting(absent, now.get());
+        });
+    }
+
+    private String namesOfAbsent(List<Node> registered) {
+        var partitions = metadata.current().topics().stream().flatMap(topic -> topic.partitions());
+        var ids = Stream.concat(registered.stream().map(Node::id), partitions.flatMap(p -> p.replicas().stream()));
+        var names = ids.filter(id -> id != self.id()).distinct().sorted().map(id -> "broker " + id);
+        return names.reduce((first, next) -> first + " or " + next).orElse("another broker");
     }
 
     private Optional<Node> address(BrokerRegistration broker) {
@@ -86,35 +70,27 @@ public final class PeerClocks {
         return (remote.isEmpty() ? others : remote).stream().limit(MAX_ASKED).toList();
     }
 
-    /**
-     * Returns the first time that agrees with this node's, or else the nearest, so that one wrong broker among several
-     * holds nothing up. The result is empty if no broker tells its time.
-     *
-     * @throws UncheckedIOException if there are brokers, but none responds
-     */
-    static Optional<Sample> nearest(List<Node> brokers, Query query, LongSupplier ownMs) {
-        Optional<Sample> nearest = Optional.empty();
-        long leastMs = Long.MAX_VALUE;
+    /** Asks until a broker confirms this node's time. The result is empty if none responds. */
+    static Optional<UnaryOperator<ClockSource>> askEach(List<Node> all, String host, Query query, Supplier<Now> now) {
+        List<RemoteTime> times = new ArrayList<>();
         int failures = 0;
-        for (Node broker : brokers) {
+        for (int i = 0; i < all.size() && times.stream().noneMatch(time -> time.confirms(now.get())); i++) {
+            Node broker = all.get(i);
+            String name = "broker " + broker.id();
+            // A loopback address names no machine, since it may lead to a container or a tunnel.
+            String place = broker.host().matches("localhost|127\\..*|::1") ? name : broker.host();
+            String machine = place.equals(host) ? RemoteTime.OWN_MACHINE : place;
+            Now sent = now.get();
             try {
-                Optional<Long> time = query.timeOf(broker);
-                long distanceMs =
-                        time.map(ms -> Math.abs(ms - ownMs.getAsLong())).orElse(Long.MAX_VALUE);
-                if (distanceMs < leastMs) {
-                    leastMs = distanceMs;
-                    nearest = time.map(ms -> new Sample("broker " + broker.id(), ms));
-                }
+                query.timeOf(broker).ifPresent(ms -> times.add(RemoteTime.sampled(name, machine, ms, sent, now.get())));
             } catch (IOException e) {
-                if (++failures == brokers.size()) {
-                    throw new UncheckedIOException(e);
-                }
-            }
-            if (leastMs <= RemoteTime.TOLERANCE_MS) {
-                break;
+                failures++;
             }
         }
-        return nearest;
+        UnaryOperator<ClockSource> transition = source -> times.isEmpty()
+                ? source.withoutClock(new ClockSource.Silent(), now.get())
+                : source.sampled(times, now.get());
+        return failures == all.size() ? Optional.empty() : Optional.of(transition);
     }
 
     private Optional<Long> ask(Node broker) throws IOException {

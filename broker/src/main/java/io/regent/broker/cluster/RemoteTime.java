@@ -1,48 +1,54 @@
 package io.regent.broker.cluster;
 
 /**
- * What a node knows of another machine's clock: a sample, which its monotonic clock carries forward. Immutable. All
- * parameters named {@code monotonicMs} are readings of that clock, and {@code ownMs} is the node's time of day.
+ * A sample of another clock, which the elapsed time carries forward. It is an interval, because that clock was read
+ * between a request and its response.
  *
- * <p>The knowledge is an interval. That machine has read its clock between the request and the response. And a long
- * step of the monotonic clock may be a pause of the process, or a jump of all the machine's clocks, so only the upper
- * bound follows it.
- *
- * @param lowerMs the lower bound of the remote time at {@code atMs}
- * @param upperMs the upper bound
- * @param atMs a reading of the monotonic clock
+ * @param machine is equal for clocks that are known to share a machine
  */
-record RemoteTime(long lowerMs, long upperMs, long atMs) {
+record RemoteTime(String owner, String machine, long lowerOffsetMs, long upperOffsetMs) {
     /** Clocks agree if they differ by no more than this. Synchronized clocks differ by milliseconds. */
     static final long TOLERANCE_MS = 5_000;
 
-    /** The longest step of the monotonic clock that certainly is time that has passed. */
-    static final long MAX_STEP_MS = 2_000;
+    static final String OWN_MACHINE = "";
 
-    static RemoteTime sampled(long remoteMs, long sentMonotonicMs, long monotonicMs) {
-        return new RemoteTime(remoteMs, remoteMs + Math.max(0, monotonicMs - sentMonotonicMs), monotonicMs);
+    /** The node's own clocks at one moment, and the bounds of the time that has elapsed since its start. */
+    record Now(long ownMs, long monotonicMs, long minElapsedMs, long maxElapsedMs) {
+        /** A longer step of the monotonic clock may be a jump of all the machine's clocks, rather than a pause. */
+        static final long MAX_STEP_MS = 2_000;
+
+        Now next(long timeMs, long nextMonotonicMs) {
+            long stepMs = Math.max(0, nextMonotonicMs - monotonicMs);
+            return new Now(
+                    timeMs, nextMonotonicMs, minElapsedMs + Math.min(stepMs, MAX_STEP_MS), maxElapsedMs + stepMs);
+        }
     }
 
-    RemoteTime at(long monotonicMs) {
-        long stepMs = Math.max(0, monotonicMs - atMs);
-        return new RemoteTime(lowerMs + Math.min(stepMs, MAX_STEP_MS), upperMs + stepMs, monotonicMs);
+    static RemoteTime sampled(String owner, String machine, long timeMs, Now sent, Now received) {
+        return new RemoteTime(owner, machine, timeMs - received.minElapsedMs, timeMs - sent.maxElapsedMs);
     }
 
-    long earlierMs(long ownMs) {
-        return ownMs - lowerMs > TOLERANCE_MS ? lowerMs : ownMs;
+    long earlierMs(Now now) {
+        return confirms(now) ? now.ownMs : Math.min(now.ownMs, lowerOffsetMs + now.minElapsedMs);
     }
 
-    long laterMs(long ownMs) {
-        return lowerMs - ownMs > TOLERANCE_MS ? upperMs : ownMs;
+    /** Returns this clock's time, or the node's own if the two may agree. */
+    long timeMs(Now now) {
+        return skewMs(now) == 0 ? now.ownMs : upperOffsetMs + now.maxElapsedMs;
     }
 
-    boolean confirms(long ownMs) {
-        return Math.abs(ownMs - lowerMs) <= TOLERANCE_MS;
+    boolean confirms(Now now) {
+        return Math.abs(now.ownMs - now.minElapsedMs - lowerOffsetMs) <= TOLERANCE_MS;
+    }
+
+    boolean agreesWith(RemoteTime other) {
+        return Math.abs(lowerOffsetMs - other.lowerOffsetMs) <= TOLERANCE_MS;
     }
 
     /** Returns how far the node's clock certainly is ahead, or behind if negative; 0 if the clocks may agree. */
-    long skewMs(long ownMs) {
-        long skewMs = ownMs - Math.clamp(ownMs, lowerMs, upperMs);
+    long skewMs(Now now) {
+        long aheadMs = now.ownMs - now.maxElapsedMs - upperOffsetMs;
+        long skewMs = aheadMs > 0 ? aheadMs : Math.min(0, now.ownMs - now.minElapsedMs - lowerOffsetMs);
         return Math.abs(skewMs) > TOLERANCE_MS ? skewMs : 0;
     }
 }

@@ -218,7 +218,7 @@ public final class LeaderState implements WriteRefusal.Leader {
 
     @Override
     public boolean lacksConfirmedTime() {
-        return log.needsPeerTime();
+        return log.needsPeerTime(minIsr() > 1);
     }
 
     @Override

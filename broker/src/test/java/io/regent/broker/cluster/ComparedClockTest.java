@@ -2,290 +2,235 @@ package io.regent.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.zk.client.SessionThread;
-import java.util.Optional;
+import io.regent.broker.cluster.RemoteTime.Now;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ComparedClockTest {
-    private static final long DAY_MS = 86_400_000;
-    private static final long ERROR_MS = 8 * DAY_MS;
+    private static final long ERROR_MS = 8 * 86_400_000L;
 
-    private long zooKeeperMs = 1_700_000_000_000L;
-    private long skewMs;
-    private long monotonicMs;
-    private int samples;
-    private Runnable tick = () -> {};
-    private Supplier<CompletableFuture<Long>> response = this::atOnce;
+    private long rightMs = 1_700_000_000_000L;
+    private Now now = new Now(rightMs, 0, 0, 0);
+    private ClockSource zooKeeper = new ClockSource.Unknown("ZooKeeper", 0);
+    private ClockSource peers = new ClockSource.Unknown("broker 2", 0);
 
-    private final ComparedClock clock = new ComparedClock(new SteppedThread(), "ZooKeeper", 0);
+    /** Machine 0 is the node's, 1 and 2 have brokers, and ZooKeeper's leader moves between all four. */
+    @Test
+    void oneWrongMachineNeverExpiresEarlyAndIsOutvoted() {
+        for (int seed = 0; seed < 500; seed++) {
+            new ComparedClockTest().walk(seed);
+        }
+    }
+
+    private void walk(int seed) {
+        Random random = new Random(seed);
+        long[] errors = new long[4];
+        int wrong = random.nextInt(4);
+        int brokers = 1 + random.nextInt(2);
+        boolean isDecided = false;
+        for (int step = 0; step < 60; step++) {
+            switch (random.nextInt(8)) {
+                case 0, 1 -> errors[wrong] = (random.nextInt(3) - 1) * ERROR_MS;
+                case 2 -> readZooKeeper(errors[random.nextInt(4)]);
+                case 3 -> zooKeeper = zooKeeper.failed();
+                case 4 -> {
+                    peers = random.nextBoolean() ? peers.awaiting("broker 2", now) : peers.inNewSession();
+                    isDecided = false;
+                }
+                case 5 -> {
+                    readPeers(errors[1 + random.nextInt(brokers)]);
+                    isDecided = peers.agreed().isPresent();
+                }
+                default -> {
+                    readPeers(brokers == 1 ? new long[] {errors[1]} : new long[] {errors[1], errors[2]});
+                    isDecided = brokers == 2 || peers.agreed().isPresent();
+                }
+            }
+            pass(1, errors[0]);
+
+            String where = "seed " + seed + ", step " + step;
+            assertThat(clock().earlierMs()).as(where).isLessThanOrEqualTo(rightMs);
+            if (!peers.times().isEmpty()) {
+                assertThat(clock().laterMs()).as(where).isBetween(rightMs, isDecided ? rightMs : Long.MAX_VALUE);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {ERROR_MS, -ERROR_MS})
+    void twoBrokersOutvoteZooKeeperAlsoAfterOneHasLeft(long errorMs) {
+        readZooKeeper(errorMs);
+        readPeers(0);
+        assertReadings(0, 0);
+
+        peers = peers.failed();
+        pass(1_000, 0);
+        assertReadings(0, 0);
+        assertThat(warning()).contains("8 days", "broker 2 confirms it", "synchronize ZooKeeper's clock");
+    }
 
     @ParameterizedTest
     @ValueSource(longs = {0, RemoteTime.TOLERANCE_MS, -RemoteTime.TOLERANCE_MS})
-    void clocksThatAgreeGiveTheOwnTimeAndAreRarelyCompared(long smallMs) {
-        skewMs = smallMs;
-        start();
-        pass(ComparedClock.TICKS_PER_SAMPLE);
+    void zooKeeperIsNeededOnlyWhileNoBrokerConfirms(long smallMs) {
+        peers = new ClockSource.Silent();
+        assertThat(clock().earlierMs()).isZero();
+        assertThat(warning()).contains("cannot read ZooKeeper's clock");
 
-        assertOwnTimeWithoutWarning();
-        assertThat(samples).isEqualTo(2);
+        readPeers(smallMs);
+        assertReadings(0, 0);
+        assertThat(warning()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {ERROR_MS, -ERROR_MS})
-    void aJumpAndItsCorrectionShowInTheNextReading(long jumpMs) {
-        start();
+    void aSingleBrokerStoresTheTimeOfTheClockThatHasNotJumped(long errorMs) {
+        peers = new ClockSource.Alone();
+        readZooKeeper(0);
+        assertThat(warning()).isEmpty();
 
-        skewMs = jumpMs;
-        assertBothTimesWithWarning();
+        readZooKeeper(errorMs);
+        assertReadings(Math.min(0, errorMs), 0);
 
-        skewMs = 0;
-        assertOwnTimeWithoutWarning();
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {ERROR_MS, -ERROR_MS})
-    void aWrongClockOfZooKeeperCountsFromTheStartUntilItIsCorrected(long errorMs) {
-        skewMs = errorMs;
-        start();
-        assertBothTimesWithWarning();
-
-        zooKeeperMs += skewMs;
-        skewMs = 0;
-        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
-        assertOwnTimeWithoutWarning();
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {ERROR_MS, -ERROR_MS})
-    void aJumpThatIncludesTheMonotonicClockIsNotBelieved(long jumpMs) {
-        start();
-
-        skewMs = jumpMs;
-        monotonicMs += jumpMs;
-
-        assertThat(clock.earlierMs()).isLessThanOrEqualTo(zooKeeperMs + RemoteTime.MAX_STEP_MS);
-        assertThat(clock.laterMs()).isGreaterThanOrEqualTo(zooKeeperMs);
-        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
-        assertBothTimesWithWarning();
+        pass(1, errorMs);
+        readZooKeeper(0);
+        assertReadings(Math.min(0, errorMs), 0);
     }
 
     @Test
-    void aMachineThatWasSuspendedCatchesUp() {
-        start();
+    void aBrokerOnTheSameMachineIsNoSecondVote() {
+        pass(1, ERROR_MS);
+        readZooKeeper(0);
+        peers = peers.sampled(List.of(RemoteTime.sampled("b", RemoteTime.OWN_MACHINE, now.ownMs(), now, now)), now);
 
-        zooKeeperMs += DAY_MS;
-        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
-
-        assertOwnTimeWithoutWarning();
+        assertReadings(0, ERROR_MS);
     }
 
     @Test
-    void aLateResponseCausesNoWarningAndNoFutureTimestamp() {
-        CompletableFuture<Long> late = new CompletableFuture<>();
-        response = () -> late;
-        assertThat(clock.start(this::sample)).isNotDone();
-        pass(30);
-        long readMs = zooKeeperMs;
-        pass(30);
+    void aJumpOfAllClocksIsInDoubtUntilTheNextAttempt() {
+        readZooKeeper(0);
+        readPeers(0);
+        assertThat(clock().hasJumped()).isFalse();
+        rightMs += ERROR_MS;
+        pass(1, 0);
+        assertThat(clock().hasJumped()).isTrue();
 
-        late.complete(readMs);
+        readZooKeeper(0);
+        peers = peers.failed();
+        assertThat(clock().hasJumped()).isFalse();
+        assertReadings(-ERROR_MS, 0);
+        assertThat(warning()).contains("broker 2", "start it", "move its replicas");
 
-        assertThat(samples).isOne();
-        assertThat(clock.warning("broker 1")).isEmpty();
-        assertThat(clock.laterMs()).isEqualTo(zooKeeperMs);
+        readPeers(0);
+        assertReadings(0, 0);
     }
 
     @Test
-    void timePassesAndJumpsShowWithoutZooKeeper() {
-        start();
-        response = ComparedClockTest::failure;
+    void aLongStepOfTheMonotonicClockExpiresNothingAndCausesNoWarning() {
+        readPeers(0);
+        now = now.next(rightMs + ERROR_MS, ERROR_MS);
 
-        pass(3 * ComparedClock.TICKS_PER_SAMPLE);
-        assertOwnTimeWithoutWarning();
-
-        skewMs = ERROR_MS;
-        pass(ComparedClock.TICKS_PER_SAMPLE);
-        assertBothTimesWithWarning();
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {0, ERROR_MS})
-    void noSampleIsTakenWhileConnectionsKeepBreaking(long errorMs) {
-        skewMs = errorMs;
-        start();
-
-        for (int connection = 0; connection < 3; connection++) {
-            clock.sampleWhenCalm();
-            pass(ComparedClock.CALM_TICKS - 1);
-        }
-        assertThat(samples).isOne();
-
-        pass(1);
-        assertThat(samples).isEqualTo(2);
+        assertReadings(Now.MAX_STEP_MS, ERROR_MS);
+        assertThat(warning()).isEmpty();
+        assertThat(clock().hasJumped()).isFalse();
     }
 
     @Test
-    void nothingExpiresBeforeTheFirstSample() {
-        response = ComparedClockTest::failure;
-        start();
-        assertThat(clock.earlierMs()).isZero();
-        assertThat(clock.warning("broker 1").orElseThrow()).contains("broker 1 cannot read ZooKeeper's clock");
+    void aMachineWhoseClocksStoodStillDoesNotTrustAnOldAgreement() {
+        readPeers(0);
+        rightMs += ERROR_MS;
+        peers = peers.inNewSession();
+        readPeers(0);
 
-        response = this::atOnce;
-        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
-        assertOwnTimeWithoutWarning();
-    }
-
-    @Test
-    void theOwnClockCountsOnlyUntilAnotherAppears() {
-        skewMs = ERROR_MS;
-        response = () -> CompletableFuture.completedFuture(null);
-        start();
-        pass(100);
-        assertOwnTimeWithoutWarning();
-        assertThat(samples).isOne();
-
-        response = ComparedClockTest::failure;
-        clock.sampleUnlessConfirmed();
-        response = this::atOnce;
-        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
-
-        assertBothTimesWithWarning();
+        assertReadings(-ERROR_MS, 0);
     }
 
     @Test
     void aDisagreementOutlastsTheOtherClockUntilTheOwnIsCorrected() {
-        skewMs = ERROR_MS;
-        start();
+        pass(1, ERROR_MS);
+        readPeers(0);
+        peers = peers.withoutClock(new ClockSource.Silent(), now);
+        assertReadings(0, ERROR_MS);
 
-        response = () -> CompletableFuture.completedFuture(null);
-        pass(100);
-        assertBothTimesWithWarning();
-
-        skewMs = 0;
-        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
-        assertOwnTimeWithoutWarning();
+        pass(1, 0);
+        assertThat(peers.withoutClock(new ClockSource.Silent(), now)).isInstanceOf(ClockSource.Silent.class);
     }
 
     @Test
-    void theWarningAdvisesARestartOnlyWhileTheOtherClockIsGone() {
-        skewMs = ERROR_MS;
-        start();
+    void anAbsentBrokerIsNamedAfterAMinute() {
+        readZooKeeper(0);
+        pass(100, 0);
+        peers = new ClockSource.Alone().awaiting("another broker", now);
+        pass(59, 0);
+        peers = peers.awaiting("broker 7", now);
+        assertThat(clock().earlierMs()).isZero();
+        assertThat(warning()).isEmpty();
 
-        response = () -> CompletableFuture.completedFuture(null);
-        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
-        assertThat(clock.warning("broker 1").orElseThrow()).contains("no longer tells its time", "restart broker 1");
-
-        response = this::atOnce;
-        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
-        assertThat(clock.warning("broker 1").orElseThrow()).doesNotContain("restart");
+        pass(1, 0);
+        assertThat(warning()).contains("start broker 7", "move the replicas");
     }
 
     @Test
-    void nothingExpiresBetweenTheArrivalOfASecondBrokerAndItsResponse() {
-        ComparedClock first = new ComparedClock(new SteppedThread(), "another broker", 60);
-        response = () -> CompletableFuture.completedFuture(null);
-        assertThat(first.start(this::sample)).isCompleted();
-        pass(100);
+    void samplesAreRareUnlessTheClocksDisagreeAndWaitForAGivenTime() {
+        ClockSampler sampler = new ClockSampler();
+        assertThat(samples(sampler, 601, 0)).isEqualTo(2);
+        assertThat(samples(sampler, 1, ERROR_MS)).isOne();
+        assertThat(samples(sampler, 10, ERROR_MS)).isEqualTo(2);
 
-        response = ComparedClockTest::failure;
-        first.expectOtherClock();
-
-        pass(59);
-        assertThat(first.earlierMs()).isZero();
-        assertThat(first.warning("broker 1")).isEmpty();
-        pass(1);
-        assertThat(first.warning("broker 1")).isPresent();
-        response = this::atOnce;
-        pass(ComparedClock.TICKS_PER_SAMPLE_IN_DOUBT);
-        assertThat(first.earlierMs()).isEqualTo(zooKeeperMs);
+        sampler.reset(ClockSource::failed, now.minElapsedMs() + 15_000);
+        assertThat(samples(sampler, 14, ERROR_MS)).isZero();
+        assertThat(samples(sampler, 1, 0)).isOne();
     }
 
-    @Test
-    void aSampleFromBeforeAnotherBrokersArrivalDoesNotRestoreTheTrustInTheOwnClock() {
-        CompletableFuture<Long> late = new CompletableFuture<>();
-        response = () -> late;
-        assertThat(clock.start(this::sample)).isNotDone();
-
-        clock.expectOtherClock();
-        late.complete(null);
-
-        assertThat(clock.isCompared()).isFalse();
+    private int samples(ClockSampler sampler, int seconds, long errorMs) {
+        int[] count = {0};
+        for (int i = 0; i < seconds; i++) {
+            pass(1, errorMs);
+            var unused = sampler.poll(now, () -> {
+                count[0]++;
+                return CompletableFuture.completedFuture(source -> source.sampled(List.of(time("any", 0)), now));
+            });
+        }
+        return count[0];
     }
 
-    @Test
-    void brokersThatAreStillStartingCauseNoWarning() {
-        ComparedClock patient = new ComparedClock(new SteppedThread(), "another broker", 60);
-        response = ComparedClockTest::failure;
-        assertThat(patient.start(this::sample)).isCompleted();
-
-        pass(59);
-        assertThat(patient.earlierMs()).isZero();
-        assertThat(patient.warning("broker 1")).isEmpty();
-        pass(1);
-        assertThat(patient.warning("broker 1").orElseThrow()).contains("cannot read another broker's clock");
-    }
-
-    private CompletableFuture<Optional<ComparedClock.Sample>> sample() {
-        samples++;
-        return response.get()
-                .thenApply(read -> Optional.ofNullable(read).map(ms -> new ComparedClock.Sample("ZooKeeper", ms)));
-    }
-
-    private void start() {
-        assertThat(clock.start(this::sample)).isCompleted();
-    }
-
-    private CompletableFuture<Long> atOnce() {
-        return CompletableFuture.completedFuture(zooKeeperMs);
-    }
-
-    private static CompletableFuture<Long> failure() {
-        return CompletableFuture.failedFuture(new IllegalStateException("no connection"));
-    }
-
-    private void pass(int ticks) {
-        for (int i = 0; i < ticks; i++) {
-            zooKeeperMs += ComparedClock.TICK_MS;
-            monotonicMs += ComparedClock.TICK_MS;
-            tick.run();
+    private void pass(int seconds, long ownErrorMs) {
+        for (int i = 0; i < seconds; i++) {
+            rightMs += 1_000;
+            now = now.next(rightMs + ownErrorMs, now.monotonicMs() + 1_000);
         }
     }
 
-    private void assertOwnTimeWithoutWarning() {
-        assertThat(clock.earlierMs()).isEqualTo(zooKeeperMs + skewMs).isEqualTo(clock.laterMs());
-        assertThat(clock.warning("broker 1")).isEmpty();
+    private RemoteTime time(String owner, long errorMs) {
+        return RemoteTime.sampled(owner, owner, rightMs + errorMs, now, now);
     }
 
-    private void assertBothTimesWithWarning() {
-        assertThat(clock.earlierMs()).isEqualTo(zooKeeperMs + Math.min(0, skewMs));
-        assertThat(clock.laterMs()).isEqualTo(zooKeeperMs + Math.max(0, skewMs));
-        assertThat(clock.warning("broker 1").orElseThrow()).contains(skewMs > 0 ? "8 days ahead" : "8 days behind");
+    private void readZooKeeper(long errorMs) {
+        zooKeeper = zooKeeper.sampled(List.of(time("ZooKeeper", errorMs)), now);
     }
 
-    private final class SteppedThread implements SessionThread {
-        @Override
-        public void execute(Runnable task) {
-            task.run();
+    private void readPeers(long... errorsMs) {
+        List<RemoteTime> times = new ArrayList<>();
+        for (long errorMs : errorsMs) {
+            times.add(time("broker " + (2 + times.size()), errorMs));
         }
+        peers = peers.sampled(times, now);
+    }
 
-        @Override
-        public void schedule(long delayMs, Runnable task) {
-            tick = task;
-        }
+    private ComparedClock clock() {
+        return new ComparedClock(zooKeeper, peers, now);
+    }
 
-        @Override
-        public long nowMs() {
-            return monotonicMs;
-        }
+    private String warning() {
+        return clock().warning("broker 1").map(found -> found.sentence()).orElse("");
+    }
 
-        @Override
-        public long timeOfDayMs() {
-            return zooKeeperMs + skewMs;
-        }
+    private void assertReadings(long earlierErrorMs, long laterErrorMs) {
+        assertThat(clock().earlierMs() - rightMs).isEqualTo(earlierErrorMs);
+        assertThat(clock().laterMs() - rightMs).isEqualTo(laterErrorMs);
     }
 }

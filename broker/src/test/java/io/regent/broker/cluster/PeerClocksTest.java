@@ -1,11 +1,9 @@
 package io.regent.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.broker.cluster.ComparedClock.Sample;
+import io.regent.broker.cluster.RemoteTime.Now;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -21,24 +19,27 @@ class PeerClocksTest {
 
     @Test
     void theFirstBrokerThatAgreesEndsTheSearch() {
-        assertThat(nearest(at(0), DEAD, KAFKA, at(OWN_MS + 1), at(OWN_MS)))
-                .contains(new Sample("broker 3", OWN_MS + 1));
+        assertThat(ask(at(0), DEAD, KAFKA, at(OWN_MS + 1), at(OWN_MS))
+                        .orElseThrow()
+                        .times())
+                .extracting(RemoteTime::owner)
+                .containsExactly("broker 0", "broker 3");
     }
 
     @Test
-    void theNearestTimeCountsIfNoneAgrees() {
-        assertThat(nearest(at(1), at(3), at(2), KAFKA)).contains(new Sample("broker 1", 3));
+    void aBrokerOnTheOwnHostConfirmsNothing() {
+        assertThat(ask(at(OWN_MS)).orElseThrow().agreed()).isEmpty();
+        assertThat(ask(DEAD, at(OWN_MS)).orElseThrow().agreed()).isPresent();
     }
 
     @Test
-    void thereIsNothingToCompareAloneOrBesideKafka() {
-        assertThat(nearest()).isEmpty();
-        assertThat(nearest(KAFKA, DEAD)).isEmpty();
+    void thereIsNothingToCompareBesideKafka() {
+        assertThat(ask(KAFKA, DEAD)).contains(new ClockSource.Silent());
     }
 
     @Test
-    void aBrokerThatIsCutOffDoesNotCountAsAlone() {
-        assertThatThrownBy(() -> nearest(DEAD, DEAD)).isInstanceOf(UncheckedIOException.class);
+    void aBrokerThatIsCutOffLearnsNothing() {
+        assertThat(ask(DEAD, DEAD)).isEmpty();
     }
 
     @Test
@@ -59,7 +60,12 @@ class PeerClocksTest {
                 .toList();
     }
 
-    private static Optional<Sample> nearest(PeerClocks.Query... each) {
-        return PeerClocks.nearest(brokers(each.length), broker -> each[broker.id()].timeOf(broker), () -> OWN_MS);
+    private static Optional<ClockSource> ask(PeerClocks.Query... each) {
+        return PeerClocks.askEach(
+                        brokers(each.length),
+                        "host0",
+                        broker -> each[broker.id()].timeOf(broker),
+                        () -> new Now(OWN_MS, 0, 0, 0))
+                .map(transition -> transition.apply(new ClockSource.Alone()));
     }
 }

@@ -89,6 +89,7 @@ class WrongClockIT {
 
         clocks.set(WRONG, ERROR);
 
+        assertStampsTheRightTime();
         assertAllIsKept(led, followed);
         assertThat(health())
                 .contains("clock of broker 1 is 8 days ahead of ZooKeeper's", "NTP")
@@ -111,7 +112,7 @@ class WrongClockIT {
     }
 
     @Test
-    void theFirstBrokerToStartDeletesNothingEarlyThoughZooKeeperSharesItsClock() throws Exception {
+    void theFirstBrokerToStartDeletesOnlyWhatIsDueThoughZooKeeperSharesItsClock() throws Exception {
         NumberedTopic topic = written(LED, Map.of());
         cluster.shutDown(2);
         cluster.shutDown(1);
@@ -120,8 +121,8 @@ class WrongClockIT {
 
         cluster.startBroker(1);
         cluster.awaitServing(1);
-        awaitRetentionBySize();
-        awaitRetentionBySize();
+        awaitRetentionOfDueRecords(List.of(1));
+        awaitRetentionOfDueRecords(List.of(1));
         cluster.restore();
 
         assertAllIsKept(topic);
@@ -142,6 +143,23 @@ class WrongClockIT {
         for (String topic : INTERNAL) {
             assertThat(batchTimesOf(topic)).as(topic).isNotEmpty().allMatch(ms -> ms > yesterdayMs);
         }
+    }
+
+    @Test
+    void twoBrokersOutvoteZooKeeper() throws Exception {
+        clocks.set(NodeName.ZOOKEEPER, ERROR);
+        restartWith(Duration.ZERO);
+
+        assertStampsTheRightTime();
+        assertThat(warnings()).anyMatch(clause -> clause.contains("behind ZooKeeper's, but broker 2 confirms it"));
+    }
+
+    private static void assertStampsTheRightTime() throws Exception {
+        NumberedTopic stamped = written(LED, Map.of("message.timestamp.type", "LogAppendTime"));
+        assertThat(batchTimesOf(stamped.name()))
+                .isNotEmpty()
+                .allMatch(
+                        ms -> Duration.ofMillis(ms - System.currentTimeMillis()).toHours() == 0);
     }
 
     private static void restartWith(Duration offset) {
@@ -179,8 +197,8 @@ class WrongClockIT {
 
     private static void assertAllIsKept(NumberedTopic... topics) throws Exception {
         // The check that empties the second topic begins after a whole check has run with the present clock.
-        awaitRetentionOfDueRecords();
-        awaitRetentionOfDueRecords();
+        awaitRetentionOfDueRecords(LED);
+        awaitRetentionOfDueRecords(LED);
         try (Admin admin = cluster.admin()) {
             for (NumberedTopic topic : topics) {
                 topic.assertNothingLost();
@@ -196,21 +214,12 @@ class WrongClockIT {
         }
     }
 
-    private static void awaitRetentionOfDueRecords() throws Exception {
-        NumberedTopic due = new NumberedTopic(cluster, LED, Map.of("retention.ms", "1"));
+    private static void awaitRetentionOfDueRecords(List<Integer> replicas) throws Exception {
+        NumberedTopic due = new NumberedTopic(cluster, replicas, Map.of("retention.ms", "1"));
         due.write(1);
         Awaitility.await("the deletion of records that are due")
                 .atMost(ItCluster.TIMEOUT)
-                .until(() -> LED.stream().noneMatch(broker -> Files.exists(due.segment(broker, 0))));
-    }
-
-    private static void awaitRetentionBySize() throws Exception {
-        NumberedTopic large =
-                new NumberedTopic(cluster, List.of(1), Map.of("retention.bytes", "0", "retention.ms", "-1"));
-        large.write(1);
-        Awaitility.await("the deletion of records beyond retention.bytes")
-                .atMost(ItCluster.TIMEOUT)
-                .until(() -> !Files.exists(large.segment(1, 0)));
+                .until(() -> replicas.stream().noneMatch(broker -> Files.exists(due.segment(broker, 0))));
     }
 
     private static List<Long> batchTimesOf(String topic) throws IOException {

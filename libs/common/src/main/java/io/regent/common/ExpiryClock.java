@@ -1,16 +1,12 @@
 package io.regent.common;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * The time of day for everything that expires, in milliseconds since 1970. A node compares its clock with those of
- * other machines, and cannot tell which is right if they disagree. So each use takes the reading that keeps more. While
- * the clocks agree, both readings are the node's own time.
- *
- * <p>Any thread may call it, and no call waits for ZooKeeper.
+ * The time of day for everything that expires, in milliseconds since 1970. If the clocks of a cluster disagree and
+ * nothing tells which is right, each use takes the reading that keeps more. Any thread may call it, and no call waits.
  */
 public interface ExpiryClock {
     /** Returns the time by which to decide whether something has expired, or 0 until the clocks have been compared. */
@@ -23,11 +19,13 @@ public interface ExpiryClock {
     /** Returns the time to store with something that this or another node will let expire. */
     long laterMs();
 
-    /**
-     * Whether no other broker has responded to a request for its time. Until then, {@link #laterMs} may come from one
-     * machine alone.
-     */
-    default boolean awaitsPeer() {
+    /** Returns how much time has certainly elapsed since an arbitrary origin, whatever the time of day is. */
+    default long elapsedMs() {
+        return 0;
+    }
+
+    /** Whether the clock has leapt ahead since the last sample, or a peer is needed and none has responded yet. */
+    default boolean awaitsSample(boolean needsPeer) {
         return false;
     }
 
@@ -37,16 +35,7 @@ public interface ExpiryClock {
     }
 
     static ExpiryClock of(LongSupplier earlierMs, LongSupplier laterMs) {
-        return of(earlierMs, laterMs, () -> false);
-    }
-
-    static ExpiryClock of(LongSupplier earlierMs, LongSupplier laterMs, BooleanSupplier awaitsPeer) {
         return new ExpiryClock() {
-            @Override
-            public boolean awaitsPeer() {
-                return awaitsPeer.getAsBoolean();
-            }
-
             @Override
             public long earlierMs() {
                 return earlierMs.getAsLong();

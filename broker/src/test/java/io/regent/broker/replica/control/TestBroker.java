@@ -96,7 +96,22 @@ public final class TestBroker implements AutoCloseable {
         logs = new LogManager(
                 LogManagerSettings.from(config),
                 clock,
-                ExpiryClock.of(clock::milliseconds, clock::milliseconds, () -> awaitsPeerTime),
+                new ExpiryClock() {
+                    @Override
+                    public long earlierMs() {
+                        return clock.milliseconds();
+                    }
+
+                    @Override
+                    public long laterMs() {
+                        return clock.milliseconds();
+                    }
+
+                    @Override
+                    public boolean awaitsSample(boolean needsPeer) {
+                        return needsPeer && awaitsPeerTime;
+                    }
+                },
                 scheduler,
                 traffic);
         logs.claim(id, "cluster-a");

@@ -41,27 +41,27 @@ enum LogRetention {
     TIME {
         @Override
         List<LogSegment> retired(SegmentStore store, Watermarks watermarks, TimeIndexChecks times) throws IOException {
-            long keptFromMs = keptFromMs(store);
-            return keptFromMs <= 0
+            return store.config().retentionMs < 0
                     ? List.of()
-                    : prefix(store, watermarks, (segment, end, active) -> times.isKnownOlder(segment, keptFromMs));
+                    : prefix(
+                            store,
+                            watermarks,
+                            (segment, end, active) -> times.isKnownOlder(segment, times.keptFromMs(segment, end)));
         }
 
         @Override
         void prepare(SegmentStore store, Watermarks watermarks, TimeIndexChecks times) throws IOException {
-            long keptFromMs = keptFromMs(store);
+            times.noteAges();
             for (LogSegment segment : store.segments().values()) {
+                var next = store.segments().higherSegment(segment.baseOffset());
+                long end = next.map(LogSegment::baseOffset).orElseGet(store::endOffset);
+                long keptFromMs = store.config().retentionMs < 0 ? 0 : times.keptFromMs(segment, end);
                 if (keptFromMs <= 0
                         || segment.baseOffset() >= watermarks.highWatermark()
                         || !times.isOlder(segment, keptFromMs)) {
                     return;
                 }
             }
-        }
-
-        private long keptFromMs(SegmentStore store) {
-            long retentionMs = store.config().retentionMs;
-            return retentionMs < 0 ? 0 : store.environment().clock().earlierMs() - retentionMs;
         }
     };
 

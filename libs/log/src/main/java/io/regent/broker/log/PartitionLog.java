@@ -208,10 +208,11 @@ public final class PartitionLog {
         return append(() -> appender.asLeader(checked, usual, leaderEpoch, origin, guard, nowMs));
     }
 
-    /** Whether records would get this broker's time of day, which no other broker has confirmed yet. */
-    public boolean needsPeerTime() {
+    /** Whether records would expire by a time of this broker that another machine has yet to confirm. */
+    public boolean needsPeerTime(boolean needsFollower) {
         return config().messageTimestampType == TimestampType.LOG_APPEND_TIME
-                && store.environment().clock().awaitsPeer();
+                && ((config().delete && config().retentionMs >= 0) || config().compactionLagMs > 0)
+                && store.environment().clock().awaitsSample(needsFollower);
     }
 
     /**

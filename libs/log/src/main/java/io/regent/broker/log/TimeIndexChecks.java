@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,6 +44,8 @@ public final class TimeIndexChecks {
 
     /** The segments that have not been read in full. */
     private final Map<LogSegment, State> doubtful = new ConcurrentHashMap<>();
+
+    private volatile SegmentAges ages = SegmentAges.NONE;
 
     TimeIndexChecks(Object lock, SegmentStore store) {
         this.lock = lock;
@@ -100,6 +103,27 @@ public final class TimeIndexChecks {
                 && store.holds(segment)
                 && segment.largestTimestamp() < timeMs
                 && (state == null || segment.lastModified() < timeMs);
+    }
+
+    void noteAges() {
+        synchronized (lock) {
+            ages = ages.next(store);
+        }
+    }
+
+    /** Returns the time before which all records of a segment must lie, so that retention.ms lets it go. */
+    long keptFromMs(LogSegment segment, long endOffset) throws IOException {
+        long retentionMs = store.config().retentionMs;
+        ExpiryClock clock = store.environment().clock();
+        if (ages.keptMs(store, endOffset) <= retentionMs) {
+            return clock.earlierMs() - retentionMs;
+        }
+        // The segment is old whatever the time of day is. Only timestamps in the future still keep it.
+        synchronized (lock) {
+            store.requireOpen();
+            boolean isUndated = store.holds(segment) && segment.maxTimestampSoFar() < 0;
+            return isUndated ? Long.MAX_VALUE : clock.laterMs() - retentionMs;
+        }
     }
 
     /** Releases the segments that have left the log. */

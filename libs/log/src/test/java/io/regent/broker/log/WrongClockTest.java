@@ -43,8 +43,27 @@ class WrongClockTest {
     private void open(String... config) throws IOException {
         LogEnvironment environment = new LogEnvironment(
                 own,
-                ExpiryClock.of(
-                        () -> isCompared ? own.milliseconds() : 0, () -> isCompared ? rightMs : own.milliseconds()),
+                new ExpiryClock() {
+                    @Override
+                    public long earlierMs() {
+                        return isCompared ? own.milliseconds() : 0;
+                    }
+
+                    @Override
+                    public long laterMs() {
+                        return isCompared ? rightMs : own.milliseconds();
+                    }
+
+                    @Override
+                    public long elapsedMs() {
+                        return own.hiResClockMs();
+                    }
+
+                    @Override
+                    public boolean awaitsSample(boolean needsPeer) {
+                        return !isCompared;
+                    }
+                },
                 new FakeScheduler(own),
                 new LogDirFailureChannel(1),
                 900_000,
@@ -143,6 +162,54 @@ class WrongClockTest {
         open();
 
         assertKeptForTheRetention();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatWasKeptForTheRetentionExpiresWithoutAnotherClock(boolean isDated) throws IOException {
+        isCompared = false;
+        open("retention.ms", "5000");
+        appendAndCheck(isDated ? own.milliseconds() : RecordBatch.NO_TIMESTAMP);
+        own.setWallClockBy(ERROR_MS);
+        own.sleep(5_000);
+        LogFixture.roll(log);
+        appendAndCheck(1);
+
+        own.sleep(1);
+
+        assertThat(log.deleteOldSegments()).isOne();
+        assertThat(log.logStartOffset()).isOne();
+    }
+
+    @Test
+    void elapsedTimeDeletesNeitherReusedOffsetsNorRecordsOfTheFuture() throws IOException {
+        isCompared = false;
+        open("retention.ms", "5000");
+        appendAndCheck(1);
+        own.sleep(6_000);
+        log.truncateTo(0);
+        appendAndCheck(1);
+
+        log.truncateTo(0);
+        appendAndCheck(rightMs);
+        own.sleep(6_000);
+        assertThat(log.deleteOldSegments()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"5000", "-1"})
+    void onlyRecordsThatCanExpireWaitForAnotherClock(String retentionMs) throws IOException {
+        open("message.timestamp.type", "LogAppendTime", "retention.ms", retentionMs);
+        assertThat(log.needsPeerTime(true)).isFalse();
+
+        isCompared = false;
+        assertThat(log.needsPeerTime(false)).isEqualTo(retentionMs.equals("5000"));
+    }
+
+    private void appendAndCheck(long timestampMs) {
+        append(log, batch(record(timestampMs, "a", "1")));
+        log.updateHighWatermark(log.logEndOffset());
+        assertThat(log.deleteOldSegments()).isZero();
     }
 
     private void appendWithoutTimestamp() {

@@ -95,10 +95,11 @@ public final class NewProducers {
         return due;
     }
 
-    /** Returns a warning if three quarters of the budget are used. */
+    /** Returns a warning if three quarters of the budget belong to producers that cannot be forgotten. */
     public List<String> warnings(String broker) {
         long percent = areWatched() ? budget.count() * 100 / budget.limit() : 0;
-        if (percent < 75) {
+        // Idle states are forgotten without harm, and a few new producers a second fill the budget with them.
+        if (percent < 75 || budget.countInUse() * 100 / budget.limit() < 75) {
             return List.of();
         }
         return List.of(creators.withNames(broker + " uses " + percent + " % of its memory for the state of producers"

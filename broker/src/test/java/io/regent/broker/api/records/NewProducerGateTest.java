@@ -23,6 +23,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NewProducerGateTest {
     private static final class Connection implements Request.Responder {
@@ -71,6 +73,28 @@ class NewProducerGateTest {
 
         assertThat(late.state).isEqualTo("closed");
         assertThat(produce(gate, 1, 1).state).isEqualTo("written");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"300, 60000, 0", "80, 0, 1"})
+    void onlyProducersThatCannotBeForgottenCauseAWarning(int count, long pauseMs, int warnings, @TempDir Path logDir) {
+        try (var states = new TinyProducerBudget(logDir)) {
+            states.writeOnce(count, pauseMs);
+
+            assertThat(new NewProducers(states.budget, new FakeTime(0)).warnings("broker 1"))
+                    .hasSize(warnings);
+        }
+    }
+
+    @Test
+    void nobodyWaitsWhileTheBudgetIsFullOfIdleProducers(@TempDir Path logDir) {
+        try (var states = new TinyProducerBudget(logDir)) {
+            var gate = new NewProducerGate(new NewProducers(states.budget, new FakeTime(0)), Request::replyNothing);
+            states.writeOnce(300, 60_000);
+
+            assertThat(states.budget.isExceeded()).isFalse();
+            assertThat(produce(gate, 1_000, 0).state).isEqualTo("written");
+        }
     }
 
     private static Connection produce(NewProducerGate gate, long producerId, int sequence) {

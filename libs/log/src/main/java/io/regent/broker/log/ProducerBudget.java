@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.util.Scheduler;
 import org.slf4j.Logger;
@@ -62,6 +63,7 @@ public final class ProducerBudget {
     private volatile long ceiling;
     private volatile long mostPerLog;
     private volatile long counted;
+    private volatile long countedIdle;
     private volatile boolean halfUsed;
 
     /** The sorted producer ids of the last count. The array is never changed. */
@@ -95,6 +97,11 @@ public final class ProducerBudget {
     /** Returns the present number of states, without taking the lock of any log. */
     public long count() {
         return liveLogs().stream().mapToLong(ProducerStates::producerIdCount).sum();
+    }
+
+    /** Estimates the number of states that the broker may not forget, because they are in use. */
+    public long countInUse() {
+        return count() - countedIdle;
     }
 
     /** Returns the number of states that appends have added since the start, as leader or as follower. */
@@ -188,6 +195,9 @@ public final class ProducerBudget {
                         .flatMapToLong(log -> Arrays.stream(log.ids()))
                         .sorted()
                         .toArray();
+        countedIdle = counted < limit / 2
+                ? 0
+                : idleTimesNs(openLogs(), time.nanoseconds()).count();
         halfUsed = counted >= limit / 2;
         if (counted > limit) {
             enforceLater(recheckScheduled, RECHECK_MS);
@@ -224,13 +234,14 @@ public final class ProducerBudget {
                 .toList();
     }
 
+    private static LongStream idleTimesNs(List<ProducerStates.Shared> open, long nowNs) {
+        return open.stream().flatMapToLong(log -> Arrays.stream(log.idleTimesNs(nowNs, RETRY_WINDOW.toNanos())));
+    }
+
     private long forgetLongestIdle(long wanted) {
         List<ProducerStates.Shared> open = openLogs();
         long nowNs = time.nanoseconds();
-        long[] idleNs = open.stream()
-                .flatMapToLong(log -> Arrays.stream(log.idleTimesNs(nowNs, RETRY_WINDOW.toNanos())))
-                .sorted()
-                .toArray();
+        long[] idleNs = idleTimesNs(open, nowNs).sorted().toArray();
         long forgotten = 0;
         if (idleNs.length > 0) {
             long minIdleNs = idleNs[(int) Math.max(0, idleNs.length - wanted)];

@@ -1,5 +1,6 @@
 package io.regent.broker;
 
+import static io.regent.common.HealthFinding.sentences;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -227,7 +228,8 @@ class FeatureGateTest {
     private List<String> problems() throws IOException {
         ApiVersionsRequest request = HealthReport.request();
         var builder = new ApiVersionsRequest.Builder(request.data(), request.version(), request.version());
-        return HealthReport.in(((ApiVersionsResponse) send(builder)).data()).problems();
+        return sentences(
+                HealthReport.in(((ApiVersionsResponse) send(builder)).data()).problems());
     }
 
     @ParameterizedTest

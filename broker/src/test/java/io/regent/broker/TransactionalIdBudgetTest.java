@@ -1,5 +1,6 @@
 package io.regent.broker;
 
+import static io.regent.common.HealthFinding.sentences;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -84,7 +85,8 @@ class TransactionalIdBudgetTest {
     private List<String> warnings() throws IOException {
         ApiVersionsRequest request = HealthReport.request();
         var builder = new ApiVersionsRequest.Builder(request.data(), request.version(), request.version());
-        return HealthReport.in(((ApiVersionsResponse) send(builder)).data()).warnings();
+        return sentences(
+                HealthReport.in(((ApiVersionsResponse) send(builder)).data()).warnings());
     }
 
     private AbstractResponse send(AbstractRequest.Builder<?> request) throws IOException {

@@ -9,6 +9,7 @@ import io.regent.broker.api.config.LogbackLoggers;
 import io.regent.broker.api.controller.ControllerOnlyHandler;
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.routing.ReplicaSpace;
 import io.regent.broker.api.topic.BrokerShortage;
 import io.regent.broker.api.topic.TopicRoom;
 import io.regent.broker.client.ControllerChannel;
@@ -97,6 +98,7 @@ import io.regent.broker.standby.StandbyMetrics;
 import io.regent.broker.txn.ProducerIds;
 import io.regent.common.EssentialThreads;
 import io.regent.common.ExpiryClock;
+import io.regent.common.HealthFinding;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.zk.registry.SilenceRecorder;
 import io.regent.controller.zk.shared.EntityConfigs;
@@ -271,9 +273,9 @@ public final class BrokerAssembly {
         CompletableFuture<ReplicaManager> replicating = new CompletableFuture<>();
         Supplier<HealthReport> health = () -> findings.addTo(health(self, storage, controller, replicating));
         parts.push("count of findings", new HealthMetrics(health));
-        findings.addProblems(() -> zooKeeper.problems(nameOf(self), System.currentTimeMillis()));
-        Supplier<List<String>> processWarnings = watchProcess(self, storage);
-        findings.addWarnings(processWarnings);
+        findings.problemsFrom(() -> zooKeeper.problems(nameOf(self), System.currentTimeMillis()));
+        Supplier<List<HealthFinding>> processWarnings = watchProcess(self, storage);
+        findings.warningsFrom(processWarnings);
         admin.show(
                 storage.scheduler(),
                 () -> insight(
@@ -289,7 +291,7 @@ public final class BrokerAssembly {
                         health));
         ReplicaManager replicas = startReplicas(self, controller, storage, configuration, sensors);
         replicating.complete(replicas);
-        findings.addWarnings(() -> RestoreHold.warnings(replicas.partitions()));
+        findings.warningsFrom(() -> RestoreHold.warnings(replicas.partitions()));
         watchDiskSpace(self, storage, replicas);
         controller.setIdleTopics(() -> IdleTopics.among(replicas.partitions().online()));
         RemoteCluster remote = remoteCluster(self, channel, configuration);
@@ -323,7 +325,7 @@ public final class BrokerAssembly {
                 new LogbackLoggers(),
                 policies);
         parts.push("fetch sessions", apis);
-        findings.addWarnings(() -> apis.newProducers().warnings(nameOf(self)));
+        findings.warningsFrom(() -> apis.newProducers().warnings(nameOf(self)));
         FaultInjection faults = new SimulatedFaults(clock, cluster.connection(), server, controller, storage.logs());
         orderShutdown(self, server, controller, faults);
         reportOnCluster(self, shortage, controller, timeOfDay);
@@ -400,13 +402,15 @@ public final class BrokerAssembly {
             Member self, Configuration configuration, RequestServer server, Storage storage, Metrics sensors) {
         CertificateExpiry expiry = new CertificateExpiry(sensors, InstantSource.system());
         expiry.start(storage.scheduler(), self.cluster().connection().settings().security()::certificates);
-        findings.addWarnings(() -> expiry.warnings(nameOf(self)));
+        findings.warningsFrom(() -> expiry.warnings(nameOf(self)).stream()
+                .map(HealthFinding.UNCLASSIFIED::of)
+                .toList());
         List<OutgoingSecurity> outgoing = Stream.concat(Stream.of(self.outgoing()), self.controlPlane().stream())
                 .toList();
         DynamicListeners listeners = new DynamicListeners(
                 configuration.current(), server, outgoing, self.registrar(), expiry, storage.scheduler());
         configuration.dynamic().addListener(listeners);
-        findings.addWarnings(() -> server.warnings(nameOf(self)));
+        findings.warningsFrom(() -> server.warnings(nameOf(self)));
         return listeners;
     }
 
@@ -751,7 +755,7 @@ public final class BrokerAssembly {
                         timeOfDay,
                         new ProducerIds(remote::reserveProducerIds),
                         topic -> self.cluster().znodes().remainingPartitions(topic, config.deleteTopicEnable())));
-        findings.addWarnings(() -> Stream.concat(groups.budgets().stream(), Stream.of(transactions.budget()))
+        findings.warningsFrom(() -> Stream.concat(groups.budgets().stream(), Stream.of(transactions.budget()))
                 .flatMap(budget -> budget.warning(nameOf(self)).stream())
                 .toList());
         parts.push("transaction coordinator", transactions);
@@ -843,7 +847,7 @@ public final class BrokerAssembly {
         };
         Future<?> checks = storage.scheduler().schedule("disk-space", check, 0, DiskReserve.CHECK_MS);
         parts.push("checks of disk space", () -> checks.cancel(false));
-        findings.addWarnings(() -> reserve.warnings(nameOf(self)));
+        findings.warningsFrom(() -> reserve.findings(nameOf(self)));
     }
 
     private void watchDisks(Member self, Storage storage, RequestServer server, LocalControllerNode controller) {
@@ -879,22 +883,23 @@ public final class BrokerAssembly {
                 ? new HealthReport(false, replicas.join().writeObstacles(controller.suspected()))
                         .withPartitionWarnings(replicas.join().heldTombstones())
                         .withPartitionWarnings(replicas.join().retentionWarnings())
+                        .withSpace(ReplicaSpace.of(storage.logs().allLogs()))
                 : HealthReport.NONE;
     }
 
     private void reportOnCluster(
             Member self, BrokerShortage shortage, LocalControllerNode controller, NodeClock timeOfDay) {
-        findings.addProblems(controller::incompatibleNodes);
-        findings.addProblems(() -> shortage.problems(System.nanoTime()));
+        findings.problemsFrom(controller::incompatibleNodes);
+        findings.problemsFrom(() -> shortage.problems(System.nanoTime()));
         findings.warningsFrom(() -> timeOfDay.warning(nameOf(self)).stream().toList());
         // The file of a controller-only node need not have the brokers' replication factors.
         if (config.hasBrokerRole()) {
-            findings.addWarnings(shortage::warnings);
-            findings.addWarnings(() -> UnreplicatedTopics.warnings(metadata.current()));
+            findings.warningsFrom(shortage::warnings);
+            findings.warningsFrom(() -> UnreplicatedTopics.warnings(metadata.current()));
         }
     }
 
-    private Supplier<List<String>> watchProcess(Member self, Storage storage) {
+    private Supplier<List<HealthFinding>> watchProcess(Member self, Storage storage) {
         HeapWatch heap = parts.keep("heap watch", new HeapWatch());
         // Any client may request reports, so they share one measurement for a moment.
         Supplier<ProcessUsage> usage =

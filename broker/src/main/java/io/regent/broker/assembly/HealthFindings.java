@@ -11,36 +11,28 @@ import java.util.function.Supplier;
  * findings. Thread-safe.
  *
  * <p>A source is asked only when somebody wants a report. Any thread may ask, even an event loop, so a source must not
- * wait for a disk or the network. Each finding is one line that names the node and says what to do. Every client that
- * has logged in can read it, so it names no path and no topic of a user.
+ * wait for a disk or the network. Each finding names the node and says what to do. Every client that has logged in can
+ * read it, so it names no path and no topic of a user.
  */
 final class HealthFindings {
-    private final List<Supplier<List<String>>> problems = new CopyOnWriteArrayList<>();
-    private final List<Supplier<List<String>>> warnings = new CopyOnWriteArrayList<>();
+    private final List<Supplier<List<HealthFinding>>> problems = new CopyOnWriteArrayList<>();
+    private final List<Supplier<List<HealthFinding>>> warnings = new CopyOnWriteArrayList<>();
 
     /** A problem makes {@code regent health} exit with 1. It changes no probe. */
-    void addProblems(Supplier<List<String>> source) {
+    void problemsFrom(Supplier<List<HealthFinding>> source) {
         problems.add(source);
     }
 
     /** A warning changes no exit code and no probe. */
-    void addWarnings(Supplier<List<String>> source) {
-        warnings.add(source);
-    }
-
-    void problemsFrom(Supplier<List<HealthFinding>> source) {
-        addProblems(() -> source.get().stream().map(HealthFinding::sentence).toList());
-    }
-
     void warningsFrom(Supplier<List<HealthFinding>> source) {
-        addWarnings(() -> source.get().stream().map(HealthFinding::sentence).toList());
+        warnings.add(source);
     }
 
     HealthReport addTo(HealthReport report) {
         return report.with(ask(problems), ask(warnings));
     }
 
-    private static List<String> ask(List<Supplier<List<String>>> sources) {
+    private static List<HealthFinding> ask(List<Supplier<List<HealthFinding>>> sources) {
         return sources.stream().flatMap(source -> source.get().stream()).toList();
     }
 }

@@ -11,7 +11,7 @@ final class HealthMetrics implements AutoCloseable {
     private final KafkaMetricsGroup group = new KafkaMetricsGroup("kafka.server", "Health");
 
     HealthMetrics(Supplier<HealthReport> health) {
-        group.newGauge(GAUGE, () -> health.get().findingCount());
+        group.newGauge(GAUGE, () -> (long) health.get().findings().size());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.regent.broker.cluster;
 
+import io.regent.common.HealthFinding;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import java.util.List;
@@ -12,6 +13,11 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
  * as unreachable. Thread-safe.
  */
 public final class ZooKeeperReachability implements ZkSession.Listener, AutoCloseable {
+    private static final HealthFinding.Kind UNREACHABLE = new HealthFinding.Kind(
+            "zookeeper-unreachable",
+            "{} cannot reach ZooKeeper, without which no failover is possible;"
+                    + " check ZooKeeper's servers and the network, and do not restart the brokers");
+
     private static final String GAUGE = "ZooKeeperReachable";
 
     /** A session moves to another server within this time, as it does in a rolling restart of the ensemble. */
@@ -45,12 +51,11 @@ public final class ZooKeeperReachability implements ZkSession.Listener, AutoClos
     }
 
     /** Returns the problem for a health report, if ZooKeeper has been unreachable for more than a moment. */
-    public List<String> problems(String node, long nowMs) {
+    public List<HealthFinding> problems(String node, long nowMs) {
         // The difference is negative if the clock has been set back, which must not hide an outage.
         return Math.abs(nowMs - unreachableSinceMs().orElse(nowMs)) < RECONNECT_MS
                 ? List.of()
-                : List.of(node + " cannot reach ZooKeeper, without which no failover is possible;"
-                        + " check ZooKeeper's servers and the network, and do not restart the brokers");
+                : List.of(UNREACHABLE.of(node));
     }
 
     /** As {@link #unreachableSinceMs}, but empty while the connection lasts, however slow it is. */

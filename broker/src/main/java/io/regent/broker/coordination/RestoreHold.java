@@ -2,6 +2,7 @@ package io.regent.broker.coordination;
 
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.PartitionRegistry;
+import io.regent.common.HealthFinding;
 import io.regent.metadata.znode.ClusterIdZnode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,11 @@ import org.apache.kafka.common.internals.Topic;
  * restore may have left out a topic, and may be repeated with it. Any thread may call it.
  */
 public final class RestoreHold {
+    private static final HealthFinding.Kind ON_HOLD = new HealthFinding.Kind(
+            "restore-hold",
+            "topics are on hold after a restore, so none of their records expire and the disks fill;"
+                    + " end the hold with \"regent backup finish\"");
+
     private RestoreHold() {}
 
     /** Whether the log of an internal topic is on hold. Other topics need not have this lag. */
@@ -20,14 +26,13 @@ public final class RestoreHold {
         return log.config().compactionLagMs == ClusterIdZnode.Restore.HOLD;
     }
 
-    /** Returns a warning if any log of this broker is on hold. All brokers use the same words, so it is shown once. */
-    public static List<String> warnings(PartitionRegistry partitions) {
+    /** Returns a warning if any log of this broker is on hold. */
+    public static List<HealthFinding> warnings(PartitionRegistry partitions) {
         return partitions.online().stream()
                         .flatMap(partition -> partition.log().stream())
                         .anyMatch(log ->
                                 isOn(log) || log.config().originals().containsValue(ClusterIdZnode.Restore.HOLD_TEXT))
-                ? List.of("topics are on hold after a restore, so none of their records expire and the disks fill;"
-                        + " end the hold with \"regent backup finish\"")
+                ? List.of(ON_HOLD.of())
                 : List.of();
     }
 

@@ -1,6 +1,7 @@
 package io.regent.broker.health;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.regent.common.HealthFinding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -13,6 +14,22 @@ import java.util.stream.Stream;
 
 /** How much this process uses of its heap, its file descriptors and its memory mappings. Immutable. */
 public record ProcessUsage(Share heapBytes, Share descriptors, Share mappings) {
+    private static final HealthFinding.Kind HEAP = new HealthFinding.Kind(
+            "heap-high",
+            "the heap of {} is nearly full: {} of {} MiB are live after garbage collection;"
+                    + " raise -Xmx in REGENT_HEAP_OPTS and restart it");
+
+    private static final HealthFinding.Kind DESCRIPTORS = new HealthFinding.Kind(
+            "descriptors-high",
+            "{} uses {} of its {} file descriptors;"
+                    + " stop clients that leak connections, or raise the limit of open files (LimitNOFILE, ulimit -n)"
+                    + " and restart it");
+
+    private static final HealthFinding.Kind MAPPINGS = new HealthFinding.Kind(
+            "mappings-high",
+            "{} uses {} of its {} memory mappings;"
+                    + " raise vm.max_map_count with sysctl, or keep fewer segments with a larger segment.bytes");
+
     /** A broker's G1 starts to mark at the same share of the heap, so it keeps measuring while the warning lasts. */
     private static final int WARNING_PERCENT = 80;
 
@@ -57,21 +74,16 @@ public record ProcessUsage(Share heapBytes, Share descriptors, Share mappings) {
     }
 
     /** Returns a warning for each resource that is nearly used up. */
-    public List<String> warnings(String node) {
-        List<String> warnings = new ArrayList<>();
+    public List<HealthFinding> warnings(String node) {
+        List<HealthFinding> warnings = new ArrayList<>();
         if (heapBytes.isHigh()) {
-            warnings.add("the heap of " + node + " is nearly full: " + heapBytes.used / BYTES_PER_MIB + " of "
-                    + heapBytes.limit / BYTES_PER_MIB + " MiB are live after garbage collection;"
-                    + " raise -Xmx in REGENT_HEAP_OPTS and restart it");
+            warnings.add(HEAP.of(node, heapBytes.used / BYTES_PER_MIB, heapBytes.limit / BYTES_PER_MIB));
         }
         if (descriptors.isHigh()) {
-            warnings.add(node + " uses " + descriptors.used + " of its " + descriptors.limit + " file descriptors;"
-                    + " stop clients that leak connections, or raise the limit of open files (LimitNOFILE, ulimit -n)"
-                    + " and restart it");
+            warnings.add(DESCRIPTORS.of(node, descriptors.used, descriptors.limit));
         }
         if (mappings.isHigh()) {
-            warnings.add(node + " uses " + mappings.used + " of its " + mappings.limit + " memory mappings;"
-                    + " raise vm.max_map_count with sysctl, or keep fewer segments with a larger segment.bytes");
+            warnings.add(MAPPINGS.of(node, mappings.used, mappings.limit));
         }
         return warnings;
     }

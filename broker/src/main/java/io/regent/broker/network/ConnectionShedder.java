@@ -1,6 +1,7 @@
 package io.regent.broker.network;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.regent.common.HealthFinding;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -34,6 +35,11 @@ import org.slf4j.LoggerFactory;
  * so that leaked ones with endless requests can neither take the logs' descriptors nor keep nodes and commands out.
  */
 final class ConnectionShedder {
+    private static final HealthFinding.Kind NEAR_LIMIT = new HealthFinding.Kind(
+            "connections-high",
+            "{} has {} of the {} connections that {}"
+                    + ", beyond which clients lose connections or are refused; stop the client that leaks connections, or raise {}");
+
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionShedder.class);
 
     /** How many of the newest connections may be closed for a further one. As many again may be spared. */
@@ -203,15 +209,17 @@ final class ConnectionShedder {
     }
 
     /** Warns from shortly before the limit on. It names no address, since every client can read it. */
-    synchronized List<String> warnings(String node) {
+    synchronized List<HealthFinding> warnings(String node) {
         long limit = Math.min(allowed, maxConnections.getAsInt());
         if (open.size() * 100L < limit * WARN_FROM_PERCENT) {
             return List.of();
         }
         boolean byDescriptors = limit == allowed;
-        return List.of(node + " has " + open.size() + " of the " + limit + " connections that "
-                + (byDescriptors ? "its file descriptors allow" : "max.connections allows")
-                + ", beyond which clients lose connections or are refused; stop the client that leaks connections, or raise "
-                + (byDescriptors ? "the limit on open files" : "max.connections"));
+        return List.of(NEAR_LIMIT.of(
+                node,
+                open.size(),
+                limit,
+                byDescriptors ? "its file descriptors allow" : "max.connections allows",
+                byDescriptors ? "the limit on open files" : "max.connections"));
     }
 }

@@ -11,6 +11,7 @@ import io.regent.broker.network.transport.LimitedReads;
 import io.regent.broker.network.transport.OutboundSizeEstimator;
 import io.regent.broker.network.transport.SocketTransport;
 import io.regent.broker.security.tls.TlsContext;
+import io.regent.common.HealthFinding;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -198,7 +199,7 @@ public final class RequestServer implements AutoCloseable {
     }
 
     /** Warns if the connections are near their limit. Each line begins with {@code node}. */
-    public List<String> warnings(String node) {
+    public List<HealthFinding> warnings(String node) {
         return shedder.warnings(node);
     }
 

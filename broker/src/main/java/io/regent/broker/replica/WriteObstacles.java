@@ -1,8 +1,11 @@
 package io.regent.broker.replica;
 
+import io.regent.broker.log.SpaceLevel;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
+import io.regent.common.HealthFinding;
 import io.regent.metadata.WriteRefusal;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -19,52 +22,62 @@ import org.apache.kafka.common.internals.Topic;
  * @param suspected the brokers that this node suspects
  */
 public record WriteObstacles(PartitionContext context, PartitionRegistry partitions, Set<Integer> suspected) {
+    private static final HealthFinding.Kind VIOLATED = new HealthFinding.Kind(
+            "invariant-violated", "broker {} has taken {} of its replicas offline for a violated invariant");
+
     private enum Obstacle {
-        OFFLINE("its replica is offline, and still counts as in sync"),
-        NO_ROLE("it is named as the leader, but does not have that role"),
-        FENCED("it waits for ZooKeeper to confirm that it still leads"),
-        UNREAD_SETTINGS("it has not read the topic's configuration"),
-        UNDER_MIN_ISR("fewer replicas than min.insync.replicas are in sync"),
-        STALLED_DISK("its disk has stalled"),
-        SHORT_OF_SPACE("disk space is short"),
-        UNCONFIRMED_TIME("the records get its time of day, which no other machine has confirmed"),
-        UNREACHED_MEMBER("it waits for a member of the ISR that is suspected or cut off");
+        OFFLINE("replica-offline", "its replica is offline, and still counts as in sync"),
+        NO_ROLE("leader-not-ready", "it is named as the leader, but does not have that role"),
+        FENCED("leader-fenced", "it waits for ZooKeeper to confirm that it still leads"),
+        UNREAD_SETTINGS("config-unread", "it has not read the topic's configuration"),
+        UNDER_MIN_ISR("under-min-isr", "fewer replicas than min.insync.replicas are in sync"),
+        STALLED_DISK("disk-stalled", "its disk has stalled"),
+        SHORT_OF_SPACE("writes-lack-space", "the leader or too many of its followers are short of disk space"),
+        UNCONFIRMED_TIME("writes-lack-time", "the records get its time of day, which no other machine has confirmed"),
+        UNREACHED_MEMBER("follower-unreachable", "it waits for a member of the ISR that is suspected or cut off");
 
-        private final String clause;
+        private final String code;
+        private final String reason;
 
-        Obstacle(String clause) {
-            this.clause = clause;
+        Obstacle(String code, String reason) {
+            this.code = code;
+            this.reason = reason;
+        }
+
+        HealthFinding.Kind kind() {
+            return new HealthFinding.Kind(code, "broker {} holds up writes to {}: " + reason);
         }
     }
 
-    /** One clause for each kind of obstacle. Takes about as long as a Metadata response for all topics. */
-    public List<String> describe() {
-        Map<Obstacle, Integer> counts = new EnumMap<>(Obstacle.class);
+    /** One finding for each kind of obstacle. Takes about as long as a Metadata response for all topics. */
+    public List<HealthFinding> describe() {
+        Map<Obstacle, List<String>> topics = new EnumMap<>(Obstacle.class);
         for (TopicMetadata topic : context.metadata().current().topics()) {
             topic.partitions()
                     .filter(announced -> announced.isr().contains(context.brokerId()))
                     .flatMap(announced ->
                             of(new TopicPartition(topic.name(), announced.partition()), announced).stream())
-                    .forEach(obstacle -> counts.merge(obstacle, 1, Integer::sum));
+                    .forEach(obstacle -> topics.computeIfAbsent(obstacle, unused -> new ArrayList<>())
+                            .add(topic.name()));
         }
         return Stream.concat(
-                        counts.entrySet().stream()
-                                .map(found -> "broker " + context.brokerId() + " holds up writes to " + found.getValue()
-                                        + (found.getValue() == 1 ? " partition: " : " partitions: ")
-                                        + found.getKey().clause),
+                        topics.entrySet().stream().map(found -> finding(found.getKey(), found.getValue())),
                         violations())
                 .toList();
     }
 
+    /** @param topics the topic of each partition that has the obstacle */
+    private HealthFinding finding(Obstacle obstacle, List<String> topics) {
+        String count = topics.size() + (topics.size() == 1 ? " partition" : " partitions");
+        return obstacle.kind().of(context.brokerId(), count).withTopics(topics);
+    }
+
     /** These count even after another replica has taken over, because only an operator can end them. */
-    private Stream<String> violations() {
+    private Stream<HealthFinding> violations() {
         long count = context.logs().allLogs().stream()
                 .filter(log -> log.store().hasViolation())
                 .count();
-        return count == 0
-                ? Stream.empty()
-                : Stream.of("broker " + context.brokerId() + " has taken " + count
-                        + " of its replicas offline for a violated invariant");
+        return count == 0 ? Stream.empty() : Stream.of(VIOLATED.of(context.brokerId(), count));
     }
 
     private Optional<Obstacle> of(TopicPartition id, PartitionMetadata announced) {
@@ -83,8 +96,10 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
     }
 
     private Optional<Obstacle> ofLeader(Partition partition, LeaderState leader) {
-        boolean hasProducers = !Topic.isInternal(partition.topicPartition().topic());
-        return switch (WriteRefusal.of(leader, hasProducers, /* acksAll= */ true)) {
+        // A coordinator may use the reserve, so it fares like a producer only once the disk is full.
+        boolean asProducer = !Topic.isInternal(partition.topicPartition().topic())
+                || leader.log().space().is(SpaceLevel.FULL);
+        return switch (WriteRefusal.of(leader, asProducer, /* acksAll= */ true)) {
             case STALLED_DISK -> Optional.of(Obstacle.STALLED_DISK);
             case FENCED -> Optional.of(Obstacle.FENCED);
             case UNREAD_CONFIG -> Optional.of(Obstacle.UNREAD_SETTINGS);

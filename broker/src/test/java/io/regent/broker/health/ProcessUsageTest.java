@@ -1,5 +1,6 @@
 package io.regent.broker.health;
 
+import static io.regent.common.HealthFinding.sentences;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,7 +18,7 @@ class ProcessUsageTest {
     void eachResourceWarnsFromFourFifthsOfItsLimitAndSaysWhatToDo() {
         var usage = new ProcessUsage(new Share(64L << 20, 80L << 20), new Share(800, 1000), new Share(60_000, 65_530));
 
-        assertThat(usage.warnings("broker 1"))
+        assertThat(sentences(usage.warnings("broker 1")))
                 .satisfiesExactly(
                         heap -> assertThat(heap).contains("heap of broker 1", "64 of 80 MiB", "-Xmx"),
                         files -> assertThat(files).contains("800 of its 1000 file descriptors", "LimitNOFILE"),
@@ -28,7 +29,7 @@ class ProcessUsageTest {
     void aResourceWithRoomOrWithoutAKnownLimitDoesNotWarn() {
         var usage = new ProcessUsage(new Share(1L << 40, Long.MAX_VALUE), new Share(799, 1000), Share.UNKNOWN);
 
-        assertThat(usage.warnings("broker 1")).isEmpty();
+        assertThat(sentences(usage.warnings("broker 1"))).isEmpty();
     }
 
     @Test

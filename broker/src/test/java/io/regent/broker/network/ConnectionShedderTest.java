@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import static io.regent.common.HealthFinding.sentences;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
@@ -51,9 +52,12 @@ class ConnectionShedderTest {
     @Test
     void theWarningComesBeforeAnyConnectionIsClosed() {
         connect(479, PeerKind.APPLICATION);
-        assertThat(shedder.warnings("broker 1")).isEmpty();
+        assertThat(sentences(shedder.warnings("broker 1"))).isEmpty();
         connect(1, PeerKind.APPLICATION);
-        assertThat(shedder.warnings("broker 1")).singleElement().asString().contains("480 of the 600");
+        assertThat(sentences(shedder.warnings("broker 1")))
+                .singleElement()
+                .asString()
+                .contains("480 of the 600");
         assertThat(closed).isEmpty();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.health.HealthReports;
+import io.regent.common.HealthFinding;
 import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NumberedTopic;
@@ -239,6 +240,7 @@ class WrongClockIT {
                 .pending()
                 .stream()
                 .flatMap(report -> report.join().warnings().stream())
+                .map(HealthFinding::sentence)
                 .toList();
     }
 

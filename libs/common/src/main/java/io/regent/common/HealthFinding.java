@@ -12,6 +12,9 @@ import java.util.List;
  * @param clients the clients that are the cause, which only a client that may describe the cluster receives
  */
 public record HealthFinding(Kind kind, List<String> values, List<String> topics, List<String> clients) {
+    /** The kind of a finding from a broker of Regent 1.0.0 or older, which sends only sentences. */
+    public static final Kind UNCLASSIFIED = new Kind("unclassified", "{}");
+
     private static final int NAMED_TOPICS = 10;
 
     /**
@@ -43,6 +46,10 @@ public record HealthFinding(Kind kind, List<String> values, List<String> topics,
 
     public HealthFinding withClients(List<String> names) {
         return new HealthFinding(kind, values, topics, names);
+    }
+
+    public static List<String> sentences(List<HealthFinding> findings) {
+        return findings.stream().map(HealthFinding::sentence).toList();
     }
 
     public String sentence() {

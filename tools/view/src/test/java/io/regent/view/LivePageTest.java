@@ -1,5 +1,6 @@
 package io.regent.view;
 
+import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -197,7 +198,8 @@ class LivePageTest {
     @Test
     void theFindingsOfAllBrokersAreListedAndCountedInTheHeadline() {
         openShop();
-        cluster.health = HealthReport.NONE.with(List.of("node 4 lacks a feature"), List.of("topics are on hold"));
+        cluster.health = HealthReport.NONE.with(
+                List.of(UNCLASSIFIED.of("node 4 lacks a feature")), List.of(UNCLASSIFIED.of("topics are on hold")));
         cluster.brokers.warnings.putAll(Map.of(2, "topics are on hold", 3, "the heap of broker 3 is nearly full"));
         browser.open(endpoint.url(), 1400, 900);
 

@@ -1,5 +1,6 @@
 package io.regent.view;
 
+import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -70,7 +71,8 @@ class PromisedRoutesTest {
         cluster.terms = List.of(new PastTerm(1, 1, Map.of("elected", 5L)));
         cluster.operations = Optional.of(SampleOperations.state(true));
         cluster.zooKeeperUnreachableSinceMs = OptionalLong.of(1);
-        cluster.health = HealthReport.NONE.with(List.of("node 4 lacks a feature"), List.of("topics are on hold"));
+        cluster.health = HealthReport.NONE.with(
+                List.of(UNCLASSIFIED.of("node 4 lacks a feature")), List.of(UNCLASSIFIED.of("topics are on hold")));
         cluster.findings = List.of(
                 new Finding("code", Finding.Level.ERROR, "Message.", Optional.of("key"), List.of(2), "Remedy."));
         cluster.configure("orders", Map.of());

@@ -4,6 +4,7 @@ import io.regent.broker.RegentConfigs;
 import io.regent.broker.budget.Creator;
 import io.regent.broker.budget.RecentCreators;
 import io.regent.broker.log.ProducerBudget;
+import io.regent.common.HealthFinding;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
@@ -18,6 +19,11 @@ import org.slf4j.LoggerFactory;
  * postpones the turn of the producers that arrive afterwards. A client with few producers need not wait for its turn.
  */
 public final class NewProducers {
+    private static final HealthFinding.Kind NEAR_LIMIT = new HealthFinding.Kind(
+            "producer-memory-high",
+            "{} uses {} % of its memory for the state of producers{}"
+                    + "Let applications reuse their producers, or raise the heap or {}.");
+
     private static final Logger LOG = LoggerFactory.getLogger(NewProducers.class);
     private static final long WINDOW_MS = ProducerBudget.RETRY_WINDOW.toMillis();
 
@@ -82,7 +88,7 @@ public final class NewProducers {
     /** Logs the warning, at most once in a retry window. The log is written without this object's lock. */
     void logIfDue() {
         if (budget.estimate() >= budget.limit() && claimLogLine()) {
-            warnings("This broker").forEach(warning -> LOG.warn("{}", warning));
+            warnings("This broker").forEach(warning -> LOG.warn("{}", warning.sentence()));
         }
     }
 
@@ -96,15 +102,16 @@ public final class NewProducers {
     }
 
     /** Returns a warning if three quarters of the budget belong to producers that cannot be forgotten. */
-    public List<String> warnings(String broker) {
+    public List<HealthFinding> warnings(String broker) {
         long percent = areWatched() ? budget.count() * 100 / budget.limit() : 0;
         // Idle states are forgotten without harm, and a few new producers a second fill the budget with them.
         if (percent < 75 || budget.countInUse() * 100 / budget.limit() < 75) {
             return List.of();
         }
-        return List.of(creators.withNames(broker + " uses " + percent + " % of its memory for the state of producers"
-                + (budget.isExceeded() ? ", and slows new producers. " : ", and forgets idle producers at 100 %. ")
-                + "Let applications reuse their producers, or raise the heap or "
-                + RegentConfigs.PRODUCER_STATE_HEAP_PERCENT_CONFIG + "."));
+        return List.of(creators.withNames(NEAR_LIMIT.of(
+                broker,
+                percent,
+                budget.isExceeded() ? ", and slows new producers. " : ", and forgets idle producers at 100 %. ",
+                RegentConfigs.PRODUCER_STATE_HEAP_PERCENT_CONFIG)));
     }
 }

@@ -1,19 +1,17 @@
 package io.regent.broker.api.routing;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.regent.broker.budget.RecentCreators;
 import io.regent.broker.network.Access;
+import io.regent.common.HealthFinding;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -26,19 +24,25 @@ import org.apache.kafka.common.resource.ResourceType;
  * that has not finished its login gets no report.
  *
  * @param stalled whether a disk of the broker has stalled. That is the only obstacle then
- * @param obstacles clauses that name the broker; empty if it knows none
- * @param problems clauses on other faults of the cluster, which several brokers may report alike
+ * @param obstacles findings that name the broker; empty if it knows none
+ * @param problems other faults of the cluster, which several brokers may report alike
  * @param warnings the same for faults that have affected no client lately
  * @param partitionWarnings warnings that name a partition. A client receives them among the other warnings
+ * @param space the replicas whose disk is short of space
  */
 public record HealthReport(
         boolean stalled,
-        List<String> obstacles,
-        List<String> problems,
-        List<String> warnings,
-        List<PartitionWarning> partitionWarnings) {
-    /** @param clause names the partition and the remedy, on one line */
-    public record PartitionWarning(TopicPartition partition, String clause) {}
+        List<HealthFinding> obstacles,
+        List<HealthFinding> problems,
+        List<HealthFinding> warnings,
+        List<PartitionWarning> partitionWarnings,
+        ReplicaSpace space) {
+    private static final HealthFinding.Kind STALL =
+            new HealthFinding.Kind("disk-stalled", "the disk of broker {} has stalled, and has not recovered yet");
+    private static final HealthFinding.Kind OMITTED = new HealthFinding.Kind(
+            "warnings-omitted", "a broker has more warnings about partitions ({} not shown); see the brokers' logs");
+
+    public record PartitionWarning(TopicPartition partition, HealthFinding finding) {}
 
     /** One cause can affect thousands of partitions, so a response names only this many and counts the rest. */
     static final int MAX_PARTITION_WARNINGS = 10;
@@ -48,12 +52,6 @@ public record HealthReport(
     private static final String SOFTWARE = "regent-health";
     private static final short FIRST_WITH_TAGS = 3;
 
-    // Kafka numbers its own tags from 0.
-    private static final int TAG_OF_STALL = 20_000;
-    private static final int TAG_OF_PARTITIONS = 20_001;
-    private static final int TAG_OF_PROBLEMS = 20_002;
-    private static final int TAG_OF_WARNINGS = 20_003;
-
     public HealthReport {
         obstacles = List.copyOf(obstacles);
         problems = List.copyOf(problems);
@@ -61,13 +59,12 @@ public record HealthReport(
         partitionWarnings = List.copyOf(partitionWarnings);
     }
 
-    public HealthReport(boolean stalled, List<String> obstacles) {
-        this(stalled, obstacles, List.of(), List.of(), List.of());
+    public HealthReport(boolean stalled, List<HealthFinding> obstacles) {
+        this(stalled, obstacles, List.of(), List.of(), List.of(), ReplicaSpace.AMPLE);
     }
 
     public static HealthReport ofStall(int brokerId) {
-        return new HealthReport(
-                true, List.of("the disk of broker " + brokerId + " has stalled, and has not recovered yet"));
+        return new HealthReport(true, List.of(STALL.of(brokerId)));
     }
 
     public static ApiVersionsRequest request() {
@@ -81,111 +78,95 @@ public record HealthReport(
     }
 
     /** Adds findings that do not concern the writes to a partition. */
-    public HealthReport with(List<String> moreProblems, List<String> moreWarnings) {
+    public HealthReport with(List<HealthFinding> moreProblems, List<HealthFinding> moreWarnings) {
         return new HealthReport(
                 stalled,
                 obstacles,
                 Stream.concat(problems.stream(), moreProblems.stream()).toList(),
                 Stream.concat(warnings.stream(), moreWarnings.stream()).toList(),
-                partitionWarnings);
+                partitionWarnings,
+                space);
     }
 
     /** Adds warnings that only a client with the right to describe the partition's topic receives. */
-    public HealthReport withPartitionWarnings(Map<TopicPartition, String> clauses) {
-        Stream<PartitionWarning> more = clauses.keySet().stream()
+    public HealthReport withPartitionWarnings(Map<TopicPartition, HealthFinding> found) {
+        Stream<PartitionWarning> more = found.keySet().stream()
                 .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition))
-                .map(partition -> new PartitionWarning(partition, clauses.get(partition)));
+                .map(partition -> new PartitionWarning(partition, found.get(partition)));
         return new HealthReport(
                 stalled,
                 obstacles,
                 problems,
                 warnings,
-                Stream.concat(partitionWarnings.stream(), more).toList());
+                Stream.concat(partitionWarnings.stream(), more).toList(),
+                space);
     }
 
-    /** Counts the findings. One that is both a problem and a warning counts once. */
-    public long findingCount() {
-        return Stream.of(obstacles, problems, warnings)
-                        .flatMap(List::stream)
-                        .distinct()
-                        .count()
-                + partitionWarnings.size();
+    public HealthReport withSpace(ReplicaSpace found) {
+        return new HealthReport(stalled, obstacles, problems, warnings, partitionWarnings, found);
     }
 
-    /** Returns the report as a client receives it that may describe every topic. */
+    /** Returns all findings. One that is both a problem and a warning appears once. */
+    public List<HealthFinding> findings() {
+        return Stream.concat(
+                        Stream.of(obstacles, problems, warnings).flatMap(List::stream),
+                        partitionWarnings.stream().map(PartitionWarning::finding))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the report as a client with all rights receives it. */
     public HealthReport unrestricted() {
-        return new HealthReport(
-                stalled,
-                obstacles,
-                problems,
-                Stream.concat(warnings.stream(), partitionWarningsOf(topic -> true))
-                        .toList(),
-                List.of());
+        return visible(topic -> true, true);
     }
 
     void addTo(ApiVersionsResponseData response, Access access) {
-        add(response, stalled ? TAG_OF_STALL : TAG_OF_PARTITIONS, obstacles);
-        add(response, TAG_OF_PROBLEMS, problems);
-        add(
-                response,
-                TAG_OF_WARNINGS,
-                Stream.concat(warningsFor(access), partitionWarningsFor(access)).toList());
+        // During a stall an event loop builds the response, and it must not wait for an authorizer.
+        HealthTags.write(stalled ? visible(topic -> false, false) : visibleTo(access.unaudited()), response);
     }
 
-    /** Other clients are named only to one that may describe the cluster, which cannot be asked during a stall. */
-    private Stream<String> warningsFor(Access access) {
-        return !stalled && !warnings.isEmpty() && access.unaudited().allowsOnCluster(AclOperation.DESCRIBE)
-                ? warnings.stream()
-                : warnings.stream().map(RecentCreators::withoutNames);
+    public static HealthReport in(ApiVersionsResponseData response) {
+        return HealthTags.read(response);
     }
 
-    private Stream<String> partitionWarningsFor(Access access) {
-        if (stalled) {
-            // During a stall an event loop builds the response, and it must not wait for an authorizer.
-            return Stream.empty();
-        }
-        Predicate<String> describable = access.unaudited()
-                .allowsEach(
-                        AclOperation.DESCRIBE,
-                        ResourceType.TOPIC,
-                        partitionWarnings,
-                        warning -> warning.partition().topic());
-        return partitionWarningsOf(describable);
+    private HealthReport visibleTo(Access access) {
+        List<HealthFinding> all = findings();
+        List<String> topics = Stream.of(
+                        all.stream().flatMap(finding -> finding.topics().stream()),
+                        partitionWarnings.stream()
+                                .map(warning -> warning.partition().topic()),
+                        space.shortReplicas().stream().map(TopicPartition::topic))
+                .flatMap(names -> names)
+                .distinct()
+                .toList();
+        return visible(
+                access.allowsEach(AclOperation.DESCRIBE, ResourceType.TOPIC, topics, topic -> topic),
+                all.stream().anyMatch(finding -> !finding.clients().isEmpty())
+                        && access.allowsOnCluster(AclOperation.DESCRIBE));
     }
 
-    private Stream<String> partitionWarningsOf(Predicate<String> describable) {
-        List<String> visible = partitionWarnings.stream()
+    private HealthReport visible(Predicate<String> describable, boolean namesClients) {
+        UnaryOperator<HealthFinding> restricted = finding -> finding.withTopics(
+                        finding.topics().stream().filter(describable).toList())
+                .withClients(namesClients ? finding.clients() : List.of());
+        return new HealthReport(
+                stalled,
+                obstacles.stream().map(restricted).toList(),
+                problems.stream().map(restricted).toList(),
+                Stream.concat(warnings.stream().map(restricted), partitionWarningsOf(describable))
+                        .toList(),
+                List.of(),
+                space.ofTopics(describable));
+    }
+
+    private Stream<HealthFinding> partitionWarningsOf(Predicate<String> describable) {
+        List<HealthFinding> visible = partitionWarnings.stream()
                 .filter(warning -> describable.test(warning.partition().topic()))
-                .map(PartitionWarning::clause)
+                .map(PartitionWarning::finding)
                 .toList();
         int omitted = visible.size() - MAX_PARTITION_WARNINGS;
         return omitted <= 0
                 ? visible.stream()
-                : Stream.concat(
-                        visible.stream().limit(MAX_PARTITION_WARNINGS),
-                        Stream.of("a broker has more warnings about partitions (" + omitted
-                                + " not shown); see the brokers' logs"));
-    }
-
-    private static void add(ApiVersionsResponseData response, int tag, List<String> lines) {
-        response.unknownTaggedFields()
-                .add(new RawTaggedField(tag, String.join("\n", lines).getBytes(UTF_8)));
-    }
-
-    public static HealthReport in(ApiVersionsResponseData response) {
-        boolean stalled = !lines(response, TAG_OF_STALL).isEmpty();
-        return new HealthReport(
-                stalled,
-                lines(response, stalled ? TAG_OF_STALL : TAG_OF_PARTITIONS),
-                lines(response, TAG_OF_PROBLEMS),
-                lines(response, TAG_OF_WARNINGS),
-                List.of());
-    }
-
-    private static List<String> lines(ApiVersionsResponseData response, int tag) {
-        return response.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == tag)
-                .flatMap(field -> new String(field.data(), UTF_8).lines())
-                .toList();
+                : Stream.concat(visible.stream().limit(MAX_PARTITION_WARNINGS), Stream.of(OMITTED.of(omitted)));
     }
 }

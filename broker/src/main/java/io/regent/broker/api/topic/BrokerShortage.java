@@ -2,6 +2,7 @@ package io.regent.broker.api.topic;
 
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.common.HealthFinding;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * Any thread; no call blocks.
  */
 public final class BrokerShortage {
+    private static final HealthFinding.Kind TOO_FEW_BROKERS = new HealthFinding.Kind(
+            "too-few-brokers", "{} cannot be created, because {} is {} and {}; start more brokers{}{}");
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerShortage.class);
 
@@ -75,7 +78,7 @@ public final class BrokerShortage {
                         lastStartNs = System.nanoTime();
                         reported.remove(key);
                     } else {
-                        LOG.warn("{}", explain(topic, brokers, message));
+                        LOG.warn("{}", explain(topic, brokers, message).sentence());
                     }
                 })
                 .exceptionally(failure -> {
@@ -94,7 +97,7 @@ public final class BrokerShortage {
     }
 
     /** Explains each internal topic that a client has needed lately, and that still cannot be created. */
-    public List<String> problems(long nowNs) {
+    public List<HealthFinding> problems(long nowNs) {
         MetadataSnapshot now = metadata.current();
         int brokers = now.aliveBrokers().size();
         return refusals.entrySet().stream()
@@ -106,7 +109,7 @@ public final class BrokerShortage {
     }
 
     /** Explains why the first group would not work. Transactions are left out, since many clusters never have any. */
-    public List<String> warnings() {
+    public List<HealthFinding> warnings() {
         MetadataSnapshot now = metadata.current();
         String topic = Topic.GROUP_METADATA_TOPIC_NAME;
         int brokers = now.aliveBrokers().size();
@@ -128,7 +131,7 @@ public final class BrokerShortage {
         };
     }
 
-    private String explain(String topic, int brokers, String message) {
+    private HealthFinding explain(String topic, int brokers, String message) {
         int replicas = replicasOf(topic);
         String effect = switch (topic) {
             case Topic.GROUP_METADATA_TOPIC_NAME -> "Consumer groups do not work: " + topic;
@@ -142,13 +145,12 @@ public final class BrokerShortage {
                 : "too few brokers are available (" + message + ")";
         String minIsr = TransactionLogConfigs.TRANSACTIONS_TOPIC_MIN_ISR_CONFIG;
         boolean lowerMinIsr = topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME) && config.getInt(minIsr) > brokers;
-        return "%s cannot be created, because %s is %s and %s; start more brokers%s%s"
-                .formatted(
-                        effect,
-                        keyOf(topic),
-                        replicas,
-                        reason,
-                        replicas > 1 ? ", or lower that key" : "",
-                        replicas > 1 && lowerMinIsr ? " and " + minIsr : "");
+        return TOO_FEW_BROKERS.of(
+                effect,
+                keyOf(topic),
+                replicas,
+                reason,
+                replicas > 1 ? ", or lower that key" : "",
+                replicas > 1 && lowerMinIsr ? " and " + minIsr : "");
     }
 }

@@ -2,6 +2,7 @@ package io.regent.broker.api.topic;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.common.AttemptLimit;
+import io.regent.common.HealthFinding;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -23,7 +24,7 @@ public final class TopicRoom {
     private static final long LOG_INTERVAL_MS = 60_000;
 
     private final IntSupplier partitions;
-    private final Supplier<List<String>> shortages;
+    private final Supplier<List<HealthFinding>> shortages;
 
     @GuardedBy("this")
     private final AttemptLimit logged = new AttemptLimit(1, LOG_INTERVAL_MS);
@@ -32,7 +33,7 @@ public final class TopicRoom {
      * @param partitions counts the partitions of the cluster
      * @param shortages returns the health warnings about this process
      */
-    public TopicRoom(IntSupplier partitions, Supplier<List<String>> shortages) {
+    public TopicRoom(IntSupplier partitions, Supplier<List<HealthFinding>> shortages) {
         this.partitions = partitions;
         this.shortages = shortages;
     }
@@ -41,9 +42,12 @@ public final class TopicRoom {
         if (Topic.isInternal(topic) || partitions.getAsInt() < MIN_PARTITIONS) {
             return true;
         }
-        List<String> reasons = shortages.get();
+        List<HealthFinding> reasons = shortages.get();
         if (!reasons.isEmpty() && mayLog()) {
-            LOG.warn("Topics such as {} are not created on first use, because {}", topic, reasons.getFirst());
+            LOG.warn(
+                    "Topics such as {} are not created on first use, because {}",
+                    topic,
+                    reasons.getFirst().sentence());
         }
         return reasons.isEmpty();
     }

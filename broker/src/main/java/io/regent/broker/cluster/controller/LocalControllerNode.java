@@ -10,6 +10,7 @@ import io.regent.broker.cluster.registration.BrokerIdentity;
 import io.regent.broker.cluster.registration.NodeRegistration;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.common.HealthFinding;
 import io.regent.common.net.HostResolver;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.event.ControllerResponse;
@@ -243,7 +244,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     }
 
     /** As {@link ZkStore#incompatibleNodes}. */
-    public List<String> incompatibleNodes() {
+    public List<HealthFinding> incompatibleNodes() {
         return store.incompatibleNodes();
     }
 

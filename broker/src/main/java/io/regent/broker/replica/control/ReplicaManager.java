@@ -23,6 +23,7 @@ import io.regent.broker.replica.serving.Fetches;
 import io.regent.broker.replica.serving.OffsetQueries;
 import io.regent.broker.replica.serving.PreferredReadReplica;
 import io.regent.broker.replica.serving.RecordDeletion;
+import io.regent.common.HealthFinding;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.loop.port.UnreliablePeers;
 import java.util.HashMap;
@@ -298,12 +299,12 @@ public final class ReplicaManager implements AutoCloseable {
     }
 
     /** As {@link WriteObstacles#describe}. */
-    public List<String> writeObstacles(Set<Integer> suspected) {
+    public List<HealthFinding> writeObstacles(Set<Integer> suspected) {
         return new WriteObstacles(context, partitions, suspected).describe();
     }
 
     /** Returns a warning for each partition whose tombstones or markers have waited long for a copy. */
-    public Map<TopicPartition, String> heldTombstones() {
+    public Map<TopicPartition, HealthFinding> heldTombstones() {
         return context.logs().cleaner().holds().warnings();
     }
 
@@ -324,13 +325,13 @@ public final class ReplicaManager implements AutoCloseable {
     }
 
     /** The led partitions whose retention is blocked. A follower's log start follows its leader's in any case. */
-    public Map<TopicPartition, String> retentionWarnings() {
-        Map<TopicPartition, String> warnings = new HashMap<>();
+    public Map<TopicPartition, HealthFinding> retentionWarnings() {
+        Map<TopicPartition, HealthFinding> warnings = new HashMap<>();
         for (Partition partition : partitions.leading()) {
             partition
                     .leaderLog()
                     .flatMap(PartitionLog::retentionWarning)
-                    .ifPresent(clause -> warnings.put(partition.topicPartition(), clause));
+                    .ifPresent(found -> warnings.put(partition.topicPartition(), found));
         }
         return warnings;
     }

@@ -1,15 +1,19 @@
 package io.regent.broker.api.routing;
 
+import static io.regent.common.HealthFinding.UNCLASSIFIED;
+import static io.regent.common.HealthFinding.sentences;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.FakeAuthorizer;
 import io.regent.broker.budget.Creator;
 import io.regent.broker.budget.RecentCreators;
 import io.regent.broker.network.Access;
+import io.regent.common.HealthFinding;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -39,7 +43,7 @@ class HealthReportTest {
         HealthReport report = HealthReport.NONE
                 .withPartitionWarnings(warnings("secret", 50))
                 .withPartitionWarnings(warnings("orders", 2))
-                .with(List.of(), List.of("general"));
+                .with(List.of(), List.of(UNCLASSIFIED.of("general")));
 
         assertThat(received(report)).containsExactly("general", "orders-0", "orders-1");
     }
@@ -48,12 +52,14 @@ class HealthReportTest {
     void otherClientsAreNamedOnlyToThoseWhoMayDescribeTheCluster() {
         RecentCreators creators = new RecentCreators(Time.SYSTEM);
         creators.add(new Creator("payroll", InetAddress.getLoopbackAddress()));
-        HealthReport report = HealthReport.NONE.with(List.of(), List.of(creators.withNames("Little is left.")));
+        HealthReport report =
+                HealthReport.NONE.with(List.of(), List.of(creators.withNames(UNCLASSIFIED.of("Little is left."))));
         ApiVersionsResponseData withAllRights = new ApiVersionsResponseData();
         report.addTo(withAllRights, new Access(Optional.empty(), null));
 
         assertThat(received(report)).containsExactly("Little is left.");
-        assertThat(HealthReport.in(withAllRights).warnings().getFirst()).contains("'payroll' at ");
+        assertThat(HealthReport.in(withAllRights).warnings().getFirst().sentence())
+                .contains("'payroll' at ");
     }
 
     @Test
@@ -71,15 +77,34 @@ class HealthReportTest {
                 .isEmpty();
     }
 
-    private static Map<TopicPartition, String> warnings(String topic, int partitions) {
+    @Test
+    void obstaclesAndShortReplicasNameOnlyTheTopicsThatAClientMayDescribe() {
+        HealthFinding obstacle = new HealthFinding.Kind("blocked", "broker {} is blocked").of(1);
+        TopicPartition orders = new TopicPartition("orders", 3);
+        ApiVersionsResponseData response = new ApiVersionsResponseData();
+
+        new HealthReport(false, List.of(obstacle.withTopics(List.of("secret", "orders"))))
+                .withSpace(new ReplicaSpace(false, Set.of(orders, new TopicPartition("secret", 0))))
+                .addTo(response, new Access(Optional.of(new DescribesOrders()), null));
+
+        assertThat(HealthReport.in(response))
+                .isEqualTo(new HealthReport(false, List.of(obstacle.withTopics(List.of("orders"))))
+                        .withSpace(new ReplicaSpace(false, Set.of(orders))));
+        // The remaining fields are all that Regent 1.0.0 writes and reads.
+        response.unknownTaggedFields().removeIf(field -> field.tag() == HealthTags.TAG_OF_VALUES);
+        assertThat(HealthReport.in(response))
+                .isEqualTo(new HealthReport(false, List.of(UNCLASSIFIED.of("broker 1 is blocked (topic orders)"))));
+    }
+
+    private static Map<TopicPartition, HealthFinding> warnings(String topic, int partitions) {
         return IntStream.range(0, partitions)
                 .mapToObj(index -> new TopicPartition(topic, index))
-                .collect(Collectors.toMap(partition -> partition, TopicPartition::toString));
+                .collect(Collectors.toMap(partition -> partition, UNCLASSIFIED::of));
     }
 
     private static List<String> received(HealthReport report) {
         ApiVersionsResponseData response = new ApiVersionsResponseData();
         report.addTo(response, new Access(Optional.of(new DescribesOrders()), null));
-        return HealthReport.in(response).warnings();
+        return sentences(HealthReport.in(response).warnings());
     }
 }

@@ -1,5 +1,7 @@
 package io.regent.broker.api.topic;
 
+import static io.regent.common.HealthFinding.UNCLASSIFIED;
+import static io.regent.common.HealthFinding.sentences;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -8,6 +10,7 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.CapturedLog;
 import io.regent.broker.api.controller.LocalController;
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.common.HealthFinding;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
 import java.time.Duration;
@@ -43,7 +46,7 @@ class AutoTopicCreationTest {
             BrokerConfig.fromMap(new HashMap<>(Map.of("broker.id", "1", "zookeeper.connect", "127.0.0.1:1"))),
             new Properties());
     private final MetadataCache metadata = new MetadataCache();
-    private final List<String> shortages = new ArrayList<>();
+    private final List<HealthFinding> shortages = new ArrayList<>();
     private final AutoTopicCreation creation = new AutoTopicCreation(
             specs,
             new Elsewhere(),
@@ -56,7 +59,7 @@ class AutoTopicCreationTest {
 
     @Test
     void aNewTopicWaitsWhileTheBrokerIsShortOfResources() throws Exception {
-        shortages.add("the heap is nearly full");
+        shortages.add(UNCLASSIFIED.of("the heap is nearly full"));
         CompletableFuture<Map<String, Errors>> refused = creation.create(List.of("orders"));
         assertThat(forwarded).isEmpty();
         assertThat(verdicts(refused)).containsExactly(Map.entry("orders", Errors.LEADER_NOT_AVAILABLE));
@@ -68,7 +71,7 @@ class AutoTopicCreationTest {
 
     @Test
     void aShortageHoldsBackNeitherInternalTopicsNorASmallCluster() {
-        shortages.add("the heap is nearly full");
+        shortages.add(UNCLASSIFIED.of("the heap is nearly full"));
         var unused = creation.create(List.of("__transaction_state"));
 
         assertThat(forwarded).hasSize(1);
@@ -164,14 +167,14 @@ class AutoTopicCreationTest {
         shortage.refused("orders", "");
         shortage.refused("__transaction_state", "");
 
-        assertThat(shortage.problems(System.nanoTime()))
+        assertThat(sentences(shortage.problems(System.nanoTime())))
                 .singleElement()
                 .asString()
                 .contains("__transaction_state");
         assertThat(shortage.problems(System.nanoTime() + BrokerShortage.PROBLEM_LASTS.toNanos()))
                 .isEmpty();
         announceBrokers(3);
-        assertThat(shortage.problems(System.nanoTime())).isEmpty();
+        assertThat(sentences(shortage.problems(System.nanoTime()))).isEmpty();
         assertThat(shortage.warnings()).isEmpty();
     }
 

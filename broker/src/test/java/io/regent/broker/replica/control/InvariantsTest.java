@@ -3,6 +3,7 @@ package io.regent.broker.replica.control;
 import static io.regent.broker.replica.control.TestBroker.PARTITION;
 import static io.regent.broker.replica.control.TestBroker.state;
 import static io.regent.broker.replica.control.TestRecords.append;
+import static io.regent.common.HealthFinding.sentences;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -65,14 +66,14 @@ class InvariantsTest {
         assertThat(broker.replicas.partitions().leading())
                 .extracting(led -> led.topicPartition().partition())
                 .containsExactly(1);
-        assertThat(broker.replicas.writeObstacles(Set.of()))
+        assertThat(sentences(broker.replicas.writeObstacles(Set.of())))
                 .containsExactly("broker 1 has taken 1 of its replicas offline for a violated invariant");
 
         stop();
         start(7);
         append(broker, "b");
         assertThat(log.highWatermark()).isEqualTo(2);
-        assertThat(broker.replicas.writeObstacles(Set.of())).isEmpty();
+        assertThat(sentences(broker.replicas.writeObstacles(Set.of()))).isEmpty();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.regent.broker.replica.control;
 import static io.regent.broker.replica.control.TestRecords.append;
 import static io.regent.broker.replica.control.TestRecords.follow;
 import static io.regent.broker.replica.control.TestRecords.produce;
+import static io.regent.common.HealthFinding.sentences;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.PartitionLog;
@@ -53,7 +54,7 @@ class WriteObstaclesTest {
     }
 
     private List<String> obstacles(Integer... suspected) {
-        return broker.replicas.writeObstacles(Set.of(suspected));
+        return sentences(broker.replicas.writeObstacles(Set.of(suspected)));
     }
 
     @Test
@@ -63,7 +64,7 @@ class WriteObstaclesTest {
         assertThat(obstacles(3)).isEmpty();
         assertThat(obstacles(2))
                 .containsExactly("broker 1 holds up writes to 1 partition: it waits for a member of the ISR that is"
-                        + " suspected or cut off");
+                        + " suspected or cut off (topic " + TestBroker.TOPIC + ")");
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.regent.broker.budget;
 
+import io.regent.common.HealthFinding;
 import io.regent.common.Printable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.Time;
 
 /** Counts new producers, groups or ids by the client that has created them, in bounded memory. Thread-safe. */
@@ -12,7 +12,6 @@ public final class RecentCreators {
     private static final int MAX_CLIENTS = 256;
     private static final int MAX_ID_CHARS = 100;
     private static final int NAMED = 3;
-    private static final String BEFORE_NAMES = " Most new ones come from ";
     private static final long HALF_LIFE_MS = 330_000;
 
     /** An application that starts creates a few producers, and one that leaks them soon has more. */
@@ -70,20 +69,12 @@ public final class RecentCreators {
         }
     }
 
-    /** Ends a warning with the clients that have created most, if any are known. */
-    public synchronized String withNames(String warning) {
-        return counts.isEmpty()
-                ? warning
-                : counts.entrySet().stream()
-                        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-                        .limit(NAMED)
-                        .map(client -> client.getKey() + " (" + client.getValue() + ")")
-                        .collect(Collectors.joining(", ", warning + BEFORE_NAMES, "."));
-    }
-
-    /** Removes what {@link #withNames} has added, for a reader who may not learn of other clients. */
-    public static String withoutNames(String warning) {
-        int start = warning.indexOf(BEFORE_NAMES);
-        return start < 0 ? warning : warning.substring(0, start);
+    /** Adds the clients that have created most to a warning, if any are known. */
+    public synchronized HealthFinding withNames(HealthFinding warning) {
+        return warning.withClients(counts.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(NAMED)
+                .map(client -> client.getKey() + " (" + client.getValue() + ")")
+                .toList());
     }
 }

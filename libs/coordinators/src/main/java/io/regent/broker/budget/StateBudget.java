@@ -2,6 +2,7 @@ package io.regent.broker.budget;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.common.AttemptLimit;
+import io.regent.common.HealthFinding;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.utils.Time;
@@ -15,6 +16,9 @@ import org.slf4j.LoggerFactory;
  * grow beyond the budget. A ceiling bounds the sum of these exceptions.
  */
 public final class StateBudget {
+    private static final HealthFinding.Kind NEAR_LIMIT =
+            new HealthFinding.Kind("coordinator-memory-high", "{} uses {} % of its memory for {}{}{}");
+
     /** The key for classic groups with all offsets, and for transactional ids. The broker defines it. */
     public static final String MAX_BYTES = "regent.coordinator.state.max.bytes";
 
@@ -96,7 +100,7 @@ public final class StateBudget {
 
     private void log(AttemptLimit limit) {
         if (usedPercent() >= WARNING_PERCENT && limit.tryAcquire(Time.SYSTEM.hiResClockMs())) {
-            warning("This broker").ifPresent(LOG::warn);
+            warning("This broker").map(HealthFinding::sentence).ifPresent(LOG::warn);
         }
     }
 
@@ -105,13 +109,16 @@ public final class StateBudget {
     }
 
     /** Returns a finding for {@code regent health} if little room is left. */
-    public Optional<String> warning(String broker) {
+    public Optional<HealthFinding> warning(String broker) {
         long percent = usedPercent();
         if (percent < WARNING_PERCENT) {
             return Optional.empty();
         }
-        return Optional.of(creators.withNames(broker + " uses " + percent + " % of its memory for " + contents
-                + (hasRoom(0) ? ", and refuses new ones when that is full. " : ", so new ones are refused. ")
-                + remedy));
+        return Optional.of(creators.withNames(NEAR_LIMIT.of(
+                broker,
+                percent,
+                contents,
+                hasRoom(0) ? ", and refuses new ones when that is full. " : ", so new ones are refused. ",
+                remedy)));
     }
 }

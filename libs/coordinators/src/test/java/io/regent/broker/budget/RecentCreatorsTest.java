@@ -1,5 +1,6 @@
 package io.regent.broker.budget;
 
+import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.FakeTime;
@@ -21,7 +22,7 @@ class RecentCreatorsTest {
         }
 
         assertThat(add("producer-1")).isTrue();
-        assertThat(creators.withNames(""))
+        assertThat(creators.withNames(UNCLASSIFIED.of("")).sentence())
                 .contains("from 'producer-*' at 127.0.0.1 (90), 'producer-1' at 127.0.0.1 (2)");
     }
 
@@ -30,7 +31,8 @@ class RecentCreatorsTest {
         for (int i = 0; i < 1_000; i++) {
             assertThat(add(Character.toString(0x4e00 + i))).isEqualTo(i < 256);
         }
-        assertThat(creators.withNames("")).contains("from various clients at 127.0.0.1 (744)");
+        assertThat(creators.withNames(UNCLASSIFIED.of("")).sentence())
+                .contains("from various clients at 127.0.0.1 (744)");
 
         time.sleep(330_000);
 
@@ -41,6 +43,8 @@ class RecentCreatorsTest {
     void aClientIdIsShortenedAndCannotForgeALine() {
         assertThat(add("x\n" + "y".repeat(30_000))).isTrue();
 
-        assertThat(creators.withNames("")).doesNotContain("\n").hasSizeLessThan(200);
+        assertThat(creators.withNames(UNCLASSIFIED.of("")).sentence())
+                .doesNotContain("\n")
+                .hasSizeLessThan(200);
     }
 }

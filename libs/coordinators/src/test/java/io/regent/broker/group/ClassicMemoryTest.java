@@ -66,7 +66,8 @@ class ClassicMemoryTest {
                 .hasSize(groups);
         assertThat(commit("group-0", 1)).isEqualTo(Errors.NONE);
         assertThat(join("group-0")).isEqualTo(Errors.MEMBER_ID_REQUIRED);
-        assertThat(budget().warning("broker 1").orElseThrow()).contains("new ones are refused", "'client' at ");
+        assertThat(budget().warning("broker 1").orElseThrow().sentence())
+                .contains("new ones are refused", "'client' at ");
 
         List<String> unused =
                 IntStream.range(1, groups).mapToObj(n -> "group-" + n).toList();

@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.common.HealthFinding;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +15,12 @@ import org.slf4j.LoggerFactory;
  * so the log grows until an operator deletes it. Any thread may call it.
  */
 final class BlockedRetention {
+    private static final HealthFinding.Kind BLOCKED = new HealthFinding.Kind(
+            "retention-blocked",
+            "retention of {} is blocked by a timestamp in the future, {}"
+                    + "; fix the producer, and once the records before offset {}"
+                    + " are no longer needed, delete them with \"regent topic trim {}:{} --before {}\"");
+
     private static final Logger LOG = LoggerFactory.getLogger(BlockedRetention.class);
 
     /** Kafka 4 accepts timestamps that are this far ahead by default. */
@@ -42,7 +49,7 @@ final class BlockedRetention {
             block = find();
         }
         if (!block.equals(before)) {
-            warning().ifPresent(clause -> LOG.warn("The {}.", clause));
+            warning().ifPresent(found -> LOG.warn("The {}.", found.sentence()));
         }
     }
 
@@ -66,17 +73,18 @@ final class BlockedRetention {
         return Optional.of(new Block(oldest.maxTimestampSoFar(), endOffset));
     }
 
-    Optional<String> warning() {
+    Optional<HealthFinding> warning() {
         return block.filter(found -> found.endOffset() > watermarks.logStartOffset())
                 .map(this::describe);
     }
 
-    private String describe(Block found) {
-        return "retention of " + store.topicPartition() + " is blocked by a timestamp in the future, "
-                + Instant.ofEpochMilli(found.timestampMs())
-                + "; fix the producer, and once the records before offset " + found.endOffset()
-                + " are no longer needed, delete them with \"regent topic trim "
-                + store.topicPartition().topic() + ":" + store.topicPartition().partition() + " --before "
-                + found.endOffset() + "\"";
+    private HealthFinding describe(Block found) {
+        return BLOCKED.of(
+                store.topicPartition(),
+                Instant.ofEpochMilli(found.timestampMs()),
+                found.endOffset(),
+                store.topicPartition().topic(),
+                store.topicPartition().partition(),
+                found.endOffset());
     }
 }

@@ -5,6 +5,7 @@ import io.regent.broker.log.batch.BatchChecks;
 import io.regent.broker.log.batch.CheckedRecords;
 import io.regent.broker.log.batch.UsualBatch;
 import io.regent.common.Blocking;
+import io.regent.common.HealthFinding;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
@@ -437,7 +438,7 @@ public final class PartitionLog {
     }
 
     /** Describes a timestamp in the future at which the last retention check stopped, and the remedy. Never blocks. */
-    public Optional<String> retentionWarning() {
+    public Optional<HealthFinding> retentionWarning() {
         return blockedRetention.warning();
     }
 

@@ -130,7 +130,8 @@ class LogRetentionTest {
         log.updateHighWatermark(5);
 
         assertThat(log.deleteOldSegments()).isZero();
-        assertThat(log.retentionWarning().orElseThrow()).contains("orders-0", "regent topic trim orders:0 --before 4");
+        assertThat(log.retentionWarning().orElseThrow().sentence())
+                .contains("orders-0", "regent topic trim orders:0 --before 4");
 
         log.maybeIncrementLogStartOffset(4, LogStartOffsetIncrementReason.ClientRecordDeletion);
         assertThat(log.retentionWarning()).isEmpty();

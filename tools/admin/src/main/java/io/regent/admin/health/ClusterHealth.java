@@ -16,6 +16,7 @@ import io.regent.broker.health.UnreplicatedTopics;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
+import io.regent.common.HealthFinding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,13 @@ public record ClusterHealth(
         List<DiskFailure> disks,
         PartitionHealth partitions,
         HealthReports reports) {
+    private static final HealthFinding.Kind NO_CONTROLLER =
+            new HealthFinding.Kind("no-controller", "there is no active controller");
+
+    private static final HealthFinding.Kind DOWN = new HealthFinding.Kind("broker-down", "{}{} down");
+
+    private static final HealthFinding.Kind UNREACHABLE =
+            new HealthFinding.Kind("broker-unreachable", "cannot reach broker {} at its advertised address {}");
 
     /**
      * @param topics reads the metadata of the topics to check
@@ -150,31 +158,28 @@ public record ClusterHealth(
         return PartitionHealth.of(judged);
     }
 
-    public List<String> warnings() {
+    public List<HealthFinding> warnings() {
         return Streams.concat(
-                        disks.stream().filter(disk -> !disk.isProblem()).map(DiskFailure::clause),
+                        disks.stream().filter(disk -> !disk.isProblem()).map(DiskFailure::finding),
                         partitions.warnings().stream(),
                         reports.warnings().stream())
                 .toList();
     }
 
-    public List<String> problems() {
-        List<String> problems = new ArrayList<>();
+    public List<HealthFinding> problems() {
+        List<HealthFinding> problems = new ArrayList<>();
         if (controller.isEmpty()) {
-            problems.add("there is no active controller");
+            problems.add(NO_CONTROLLER.of());
         }
         if (!down.isEmpty()) {
-            problems.add(Output.brokers(down) + (down.size() == 1 ? " is" : " are") + " down");
+            problems.add(DOWN.of(Output.brokers(down), down.size() == 1 ? " is" : " are"));
         }
-        unreachable.forEach(
-                (id, reason) -> problems.add("cannot reach broker " + id + " at its advertised address " + reason));
-        disks.stream().filter(DiskFailure::isProblem).forEach(disk -> problems.add(disk.clause()));
+        unreachable.forEach((id, reason) -> problems.add(UNREACHABLE.of(id, reason)));
+        disks.stream().filter(DiskFailure::isProblem).forEach(disk -> problems.add(disk.finding()));
         problems.addAll(partitions.problems());
         problems.addAll(reports.stalls());
         // A leader's own reasons are mostly consequences of the problems above.
-        if (problems.isEmpty()) {
-            problems.addAll(reports.ofPartitions());
-        }
+        problems.addAll(problems.isEmpty() ? reports.ofPartitions() : reports.independentObstacles());
         problems.addAll(reports.problems());
         return problems;
     }

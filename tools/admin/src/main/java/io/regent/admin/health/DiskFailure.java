@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import io.regent.admin.common.Units;
 import io.regent.admin.reading.Disks;
 import io.regent.broker.metadata.PartitionMetadata;
+import io.regent.common.HealthFinding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,8 @@ import java.util.Optional;
  * @param offlineReplicas how many replicas of the broker are offline and still assigned to it
  */
 public record DiskFailure(int broker, List<String> paths, long offlineReplicas) {
+    private static final HealthFinding.Kind FAILED =
+            new HealthFinding.Kind("log-directory-failed", "broker {} has {}{}");
 
     /**
      * @param directories empty if unknown. Only then do offline replicas decide, since a broker that is shutting down
@@ -38,14 +41,13 @@ public record DiskFailure(int broker, List<String> paths, long offlineReplicas) 
         return offlineReplicas > 0;
     }
 
-    String clause() {
-        return "broker " + broker + " has "
-                + switch (paths.size()) {
-                    case 0 -> "probably lost a log directory";
-                    case 1 -> "lost its log directory " + paths.getFirst();
-                    default -> "lost its log directories " + String.join(", ", paths);
-                }
-                + (isProblem() ? ", with " + Units.count(offlineReplicas, "replica") : "");
+    HealthFinding finding() {
+        String loss = switch (paths.size()) {
+            case 0 -> "probably lost a log directory";
+            case 1 -> "lost its log directory " + paths.getFirst();
+            default -> "lost its log directories " + String.join(", ", paths);
+        };
+        return FAILED.of(broker, loss, isProblem() ? ", with " + Units.count(offlineReplicas, "replica") : "");
     }
 
     Map<String, Object> document() {

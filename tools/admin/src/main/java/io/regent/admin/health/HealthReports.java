@@ -3,17 +3,20 @@ package io.regent.admin.health;
 import io.regent.admin.connect.Background;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClientSettings;
+import io.regent.admin.output.Document;
 import io.regent.broker.api.routing.HealthReport;
-import io.regent.common.Printable;
+import io.regent.common.HealthFinding;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
@@ -29,6 +32,10 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
     private static final int PARTS_OF_TIMEOUT = 10;
 
     private static final long MAX_PAUSE_MS = 500;
+
+    /** The codes of the obstacles that neither follow from a broker's failure nor show in the metadata. */
+    private static final Set<String> INDEPENDENT =
+            Set.of("writes-lack-space", "writes-lack-time", "invariant-violated");
 
     public static HealthReports request(Collection<String> addresses, ClientSettings settings, Duration timeout) {
         return new HealthReports(addresses.stream()
@@ -64,7 +71,8 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
                 .toList());
     }
 
-    private static HealthReport read(String address, ClientSettings settings, Duration timeout) throws IOException {
+    /** Requests one report, and blocks. */
+    public static HealthReport read(String address, ClientSettings settings, Duration timeout) throws IOException {
         try (BrokerProbe probe = BrokerProbe.connect(
                 Utils.getHost(address), Utils.getPort(address), settings, (int) timeout.toMillis())) {
             ApiVersionsRequest request = HealthReport.request();
@@ -73,37 +81,67 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
         }
     }
 
-    /** Waits for the reports, and returns a clause for each stalled broker. */
-    public List<String> stalls() {
+    /** Waits for the reports, and returns a finding for each stalled broker. */
+    public List<HealthFinding> stalls() {
         return obstacles(true);
     }
 
-    /** Waits for the reports, and returns the clauses of the other brokers. */
-    List<String> ofPartitions() {
+    /** Waits for the reports, and returns the obstacles of the other brokers. */
+    List<HealthFinding> ofPartitions() {
         return obstacles(false);
     }
 
-    public List<String> problems() {
-        return clauses(HealthReport::problems);
+    /** Returns those of {@link #ofPartitions} that no other problem explains. */
+    public List<HealthFinding> independentObstacles() {
+        return ofPartitions().stream()
+                .filter(obstacle -> INDEPENDENT.contains(obstacle.code()))
+                .toList();
+    }
+
+    /** Returns the JSON of findings, the problems first. */
+    public static List<Document> documents(List<HealthFinding> problems, List<HealthFinding> warnings) {
+        return Stream.concat(
+                        problems.stream().map(each -> document(each, "problem")),
+                        warnings.stream().map(each -> document(each, "warning")))
+                .toList();
+    }
+
+    private static Document document(HealthFinding finding, String level) {
+        return Document.of("code", finding.code()).with("level", level).with("message", finding.sentence());
+    }
+
+    public List<HealthFinding> problems() {
+        return merged(HealthReport::problems);
     }
 
     /** A broker that no client has asked only warns of what another reports as a problem. */
-    public List<String> warnings() {
-        List<String> problems = problems();
-        return clauses(HealthReport::warnings).stream()
-                .filter(clause -> !problems.contains(clause))
+    public List<HealthFinding> warnings() {
+        Set<HealthFinding> problems = problems().stream()
+                .flatMap(problem -> Stream.of(problem, asOfOlderBroker(problem)))
+                .collect(Collectors.toSet());
+        return merged(HealthReport::warnings).stream()
+                .filter(warning -> !problems.contains(warning) && !problems.contains(asOfOlderBroker(warning)))
                 .toList();
     }
 
-    private List<String> obstacles(boolean stalled) {
-        return clauses(report -> report.stalled() == stalled ? report.obstacles() : List.of());
+    private List<HealthFinding> obstacles(boolean stalled) {
+        return merged(report -> report.stalled() == stalled ? report.obstacles() : List.of());
     }
 
-    private List<String> clauses(Function<HealthReport, List<String>> kind) {
-        return pending.stream()
+    private List<HealthFinding> merged(Function<HealthReport, List<HealthFinding>> kind) {
+        List<HealthFinding> all = pending.stream()
                 .flatMap(report -> kind.apply(report.join()).stream())
-                .map(Printable::of)
                 .distinct()
                 .toList();
+        Set<HealthFinding> repeated = all.stream()
+                .filter(finding -> !finding.kind().equals(HealthFinding.UNCLASSIFIED))
+                .map(HealthReports::asOfOlderBroker)
+                .collect(Collectors.toSet());
+        return all.stream().filter(finding -> !repeated.contains(finding)).toList();
+    }
+
+    /** Returns the finding as it arrives from a broker that sends no codes. */
+    private static HealthFinding asOfOlderBroker(HealthFinding finding) {
+        return HealthFinding.UNCLASSIFIED.of(finding.sentence());
     }
 }

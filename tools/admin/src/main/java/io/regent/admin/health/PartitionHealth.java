@@ -4,6 +4,7 @@ import com.google.common.base.Joiner;
 import io.regent.admin.common.Units;
 import io.regent.admin.health.Overview.Row;
 import io.regent.admin.output.Document;
+import io.regent.common.HealthFinding;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -22,6 +23,14 @@ public record PartitionHealth(
         List<TopicPartition> underMinIsr,
         List<TopicPartition> underReplicated,
         List<String> unjudged) {
+    private static final HealthFinding.Kind LEADERLESS = new HealthFinding.Kind("no-leader", "{} without a leader: {}");
+    private static final HealthFinding.Kind UNDER_MIN_ISR =
+            new HealthFinding.Kind("under-min-isr", "{} below min.insync.replicas, refusing writes with acks=all: {}");
+    private static final HealthFinding.Kind UNDER_REPLICATED =
+            new HealthFinding.Kind("under-replicated", "{} under-replicated: {}");
+    private static final HealthFinding.Kind UNJUDGED =
+            new HealthFinding.Kind("min-isr-unknown", "{} whose min.insync.replicas cannot be read: {}");
+
     private static final int MAX_NAMED = 5;
 
     public static PartitionHealth of(List<Row> rows) {
@@ -41,29 +50,28 @@ public record PartitionHealth(
                         .toList());
     }
 
-    /** A clause for each reason why writes fail. */
-    public List<String> problems() {
+    /** A finding for each reason why writes fail. */
+    public List<HealthFinding> problems() {
         return Stream.concat(
-                        clause(leaderless, "partition", "without a leader"),
-                        clause(underMinIsr, "partition", "below min.insync.replicas, refusing writes with acks=all"))
+                        finding(leaderless, "partition", LEADERLESS), finding(underMinIsr, "partition", UNDER_MIN_ISR))
                 .toList();
     }
 
-    public List<String> warnings() {
+    public List<HealthFinding> warnings() {
         return Stream.concat(
-                        clause(underReplicated, "partition", "under-replicated"),
-                        clause(unjudged, "topic", "whose min.insync.replicas cannot be read"))
+                        finding(underReplicated, "partition", UNDER_REPLICATED), finding(unjudged, "topic", UNJUDGED))
                 .toList();
     }
 
-    private static Stream<String> clause(List<?> subjects, String noun, String condition) {
+    private static Stream<HealthFinding> finding(List<?> subjects, String noun, HealthFinding.Kind kind) {
         return subjects.isEmpty()
                 ? Stream.empty()
-                : Stream.of(Units.count(subjects.size(), noun) + " " + condition + ": "
-                        + Joiner.on(", ").join(subjects.subList(0, Math.min(MAX_NAMED, subjects.size())))
-                        + (subjects.size() > MAX_NAMED
-                                ? " and " + Units.number(subjects.size() - MAX_NAMED) + " more"
-                                : ""));
+                : Stream.of(kind.of(
+                        Units.count(subjects.size(), noun),
+                        Joiner.on(", ").join(subjects.subList(0, Math.min(MAX_NAMED, subjects.size())))
+                                + (subjects.size() > MAX_NAMED
+                                        ? " and " + Units.number(subjects.size() - MAX_NAMED) + " more"
+                                        : "")));
     }
 
     public Map<String, Object> document() {

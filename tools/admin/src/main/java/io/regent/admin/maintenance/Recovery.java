@@ -19,15 +19,19 @@ import java.util.Set;
  * @param notInSync partitions with a live leader, whose ISR lacks one of the brokers
  * @param notLeading partitions whose preferred leader is one of the brokers, in sync, and not the leader
  * @param leaderless partitions in which nobody can catch up; they are not waited for
+ * @param shortOfSpace partitions that one of the brokers has not joined or does not lead, and whose disk there is short
+ *     of space. Such a replica would hand the leadership back, so that is not waited for
  */
 public record Recovery(
         List<Integer> notLive,
         List<PartitionId> notInSync,
         List<PartitionId> notLeading,
-        List<PartitionId> leaderless) {
+        List<PartitionId> leaderless,
+        List<PartitionId> shortOfSpace) {
 
     /** @param isKnownCurrent whether the active controller keeps {@link ClusterImage#knownBrokers} */
-    public static Recovery of(Set<Integer> brokers, ClusterImage image, boolean isKnownCurrent) {
+    public static Recovery of(
+            Set<Integer> brokers, ClusterImage image, boolean isKnownCurrent, RestartCheck.Space space) {
         // Until the controller has handled a restart, the ISRs describe the former process.
         List<Integer> notLive = brokers.stream()
                 .sorted()
@@ -39,6 +43,7 @@ public record Recovery(
         List<PartitionId> notInSync = new ArrayList<>();
         List<PartitionId> notLeading = new ArrayList<>();
         List<PartitionId> leaderless = new ArrayList<>();
+        List<PartitionId> shortOfSpace = new ArrayList<>();
         for (PartitionId partition : RestartCheck.partitionsOn(brokers, image)) {
             Assignment assignment = image.assignment(partition);
             PartitionState state = image.state(partition);
@@ -48,13 +53,17 @@ public record Recovery(
                 leaderless.add(partition);
             } else if (staying.without(state.isr()).stream().anyMatch(brokers::contains)) {
                 notInSync.add(partition);
+                if (staying.without(state.isr()).stream()
+                        .anyMatch(id -> brokers.contains(id) && space.isShort(id, partition))) {
+                    shortOfSpace.add(partition);
+                }
             } else if (!assignment.isReassigning()
                     && brokers.contains(assignment.preferredLeader())
                     && state.leader() != assignment.preferredLeader()) {
-                notLeading.add(partition);
+                (space.isShort(assignment.preferredLeader(), partition) ? shortOfSpace : notLeading).add(partition);
             }
         }
-        return new Recovery(notLive, notInSync, notLeading, leaderless);
+        return new Recovery(notLive, notInSync, notLeading, leaderless, shortOfSpace);
     }
 
     public boolean isInSync() {
@@ -72,6 +81,7 @@ public record Recovery(
         }
         return notInSync.isEmpty()
                 ? "the preferred leaders of " + Units.count(notLeading.size(), "partition")
-                : "the replicas of " + Units.count(notInSync.size(), "partition") + " to catch up";
+                : "the replicas of " + Units.count(notInSync.size(), "partition") + " to catch up"
+                        + (shortOfSpace.isEmpty() ? "" : ", while a disk is short of space");
     }
 }

@@ -5,12 +5,14 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.Units;
 import io.regent.admin.operations.ClusterBrokers;
+import io.regent.admin.operations.ClusterSpace;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Output;
 import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.TopicImage;
+import io.regent.metadata.WriteRefusal;
 import io.regent.metadata.znode.BrokerMarksZnode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,7 +28,12 @@ import java.util.function.Function;
  * @param others the other brokers that are in maintenance
  * @param unchecked what could not be checked, and why
  */
-public record StopVerdict(SortedSet<Integer> brokers, Set<Integer> others, RestartCheck check, List<String> unchecked) {
+public record StopVerdict(
+        SortedSet<Integer> brokers,
+        Set<Integer> others,
+        RestartCheck check,
+        ClusterSpace space,
+        List<String> unchecked) {
 
     /**
      * Reads the image, which must be newer than the marks: an older image may show a broker in sync that has been
@@ -54,10 +61,12 @@ public record StopVerdict(SortedSet<Integer> brokers, Set<Integer> others, Resta
         RestartCheck.partitionsOn(brokers, image).stream()
                 .filter(partition -> image.state(partition).isUnreadable())
                 .forEach(partition -> unchecked.add("partition " + partition + ": its state cannot be parsed"));
+        ClusterSpace space = cluster.space(image);
         return new StopVerdict(
                 brokers,
                 Sets.difference(stored.marks().maintenance().keySet(), brokers),
-                RestartCheck.of(brokers, image),
+                RestartCheck.of(brokers, image, space),
+                space,
                 unchecked);
     }
 
@@ -76,6 +85,7 @@ public record StopVerdict(SortedSet<Integer> brokers, Set<Integer> others, Resta
         } else {
             lines.add(stopping + (check.neverSafe().isEmpty() ? " is safe." : " is as safe as it can be."));
         }
+        lines.addAll(space.lines());
         if (!others.isEmpty()) {
             lines.add("In maintenance, and counted as stopped: " + Output.brokers(others));
         }
@@ -99,11 +109,19 @@ public record StopVerdict(SortedSet<Integer> brokers, Set<Integer> others, Resta
                         .toList(),
                 risks.size(),
                 risk -> risk.partition()
-                        + (risk.goesOffline()
-                                ? " would go offline"
-                                : " would have " + risk.remaining().size() + " in sync, below min.insync.replicas="
-                                        + risk.minIsr())
+                        + " would " + outcome(risk)
                         + " (replicas " + risk.replicas() + ", ISR " + risk.isr() + ")");
+    }
+
+    private static String outcome(RestartCheck.Risk risk) {
+        if (risk.goesOffline()) {
+            return "go offline";
+        }
+        return risk.refusal() == WriteRefusal.SHORT_OF_SPACE
+                ? "refuse producers, with "
+                        + Output.brokers(risk.shortOfSpace().stream().boxed().toList())
+                        + " short of disk space and min.insync.replicas=" + risk.minIsr()
+                : "have " + risk.remaining().size() + " in sync, below min.insync.replicas=" + risk.minIsr();
     }
 
     public ImmutableMap.Builder<String, Object> document() {
@@ -122,6 +140,7 @@ public record StopVerdict(SortedSet<Integer> brokers, Set<Integer> others, Resta
                 .put("replicas", risk.replicas())
                 .put("isr", risk.isr())
                 .put("remaining", risk.remaining())
+                .put("shortOfSpace", risk.shortOfSpace())
                 .put("minIsr", risk.minIsr())
                 .buildOrThrow();
     }

@@ -9,7 +9,9 @@ import io.regent.admin.connect.Background;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.health.HealthReports;
 import io.regent.admin.reading.Disks;
+import io.regent.broker.api.routing.ReplicaSpace;
 import io.regent.controller.election.fitness.Right;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -44,6 +46,9 @@ public final class BrokerQueries {
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
+    /** A command can do without the disk space, so it waits less for that, and does not retry. */
+    private static final Duration SPACE_TIMEOUT = Duration.ofSeconds(5);
+
     private final ClientSettings settings;
     private final SortedMap<Integer, BrokerRegistration> brokers;
 
@@ -77,6 +82,21 @@ public final class BrokerQueries {
             // The move is then refused as on a newer broker, and the refusal names its override.
             return false;
         }
+    }
+
+    ClusterSpace space() {
+        var pending = Maps.toMap(
+                brokers.keySet(),
+                id -> Background.start(() -> HealthReports.read(
+                                        address(requireEndpoint(brokers.get(id))), settings, SPACE_TIMEOUT)
+                                .space())
+                        .orTimeout(SPACE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+        Responses<ReplicaSpace> responses = new Responses<>(new TreeMap<>(), new TreeMap<>());
+        pending.forEach((id, response) -> Background.failureOf(response)
+                .ifPresentOrElse(
+                        reason -> responses.failures().put(id, reason),
+                        () -> responses.values().put(id, response.join())));
+        return new ClusterSpace(responses);
     }
 
     Responses<Integer> minIsr() {
@@ -124,9 +144,7 @@ public final class BrokerQueries {
     /** It retries, since a broker registers before it accepts connections. */
     private <T> T ask(BrokerRegistration broker, ClusterClient.BrokerCall<T> call)
             throws IOException, InterruptedException {
-        Endpoint at = endpoint(broker)
-                .orElseThrow(() -> new CommandFailure("it has no " + settings.protocol()
-                        + " listener; give the clients' settings with --command-config"));
+        Endpoint at = requireEndpoint(broker);
         Stopwatch waited = Stopwatch.createStarted();
         while (true) {
             try (BrokerProbe probe = BrokerProbe.connect(at.host(), at.port(), settings, TIMEOUT_MS)) {
@@ -139,6 +157,12 @@ public final class BrokerQueries {
                 Thread.sleep(RETRY_PAUSE);
             }
         }
+    }
+
+    private Endpoint requireEndpoint(BrokerRegistration broker) {
+        return endpoint(broker)
+                .orElseThrow(() -> new CommandFailure("it has no " + settings.protocol()
+                        + " listener; give the clients' settings with --command-config"));
     }
 
     private static String reason(Throwable failure, Right needed) {

@@ -259,6 +259,11 @@ public final class OperatedCluster implements AutoCloseable {
                         .collect(Collectors.toSet());
     }
 
+    /** Asks the live brokers which of their replicas are short of disk space. */
+    public ClusterSpace space(ClusterImage image) {
+        return new BrokerQueries(settings, image.brokers()).space();
+    }
+
     /** The logs and volumes of the live brokers. */
     public BrokerQueries.Responses<Disks> disks(ClusterImage image) {
         return new BrokerQueries(settings, image.brokers()).disks();

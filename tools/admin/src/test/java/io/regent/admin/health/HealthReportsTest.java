@@ -1,9 +1,11 @@
 package io.regent.admin.health;
 
+import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.api.routing.HealthReport;
+import io.regent.common.HealthFinding;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class HealthReportsTest {
 
-    private static final HealthReport HELD_UP = new HealthReport(false, List.of("broker 1 holds up writes"));
+    private static final HealthReport HELD_UP =
+            new HealthReport(false, List.of(UNCLASSIFIED.of("broker 1 holds up writes")));
 
     private static HealthReport afterAnObstacle(CompletableFuture<HealthReport> second) {
         return HealthReports.confirmed(
@@ -28,5 +31,18 @@ class HealthReportsTest {
     void anObstacleIsReportedIfItLastsOrTheBrokerStopsResponding() {
         assertThat(afterAnObstacle(completedFuture(HELD_UP))).isEqualTo(HELD_UP);
         assertThat(afterAnObstacle(new CompletableFuture<>())).isEqualTo(HELD_UP);
+    }
+
+    @Test
+    void aFindingThatOldAndNewBrokersReportAppearsOnceWithItsCode() {
+        HealthFinding.Kind held = new HealthFinding.Kind("held", "{} is held");
+        HealthReport old = HealthReport.NONE.with(
+                List.of(),
+                List.of(UNCLASSIFIED.of("a is held"), UNCLASSIFIED.of("b is held"), UNCLASSIFIED.of("other")));
+        HealthReport current = HealthReport.NONE.with(List.of(held.of("b")), List.of(held.of("a")));
+        HealthReports reports = HealthReports.of(List.of(old, current, current));
+
+        assertThat(reports.problems()).containsExactly(held.of("b"));
+        assertThat(reports.warnings()).containsExactly(UNCLASSIFIED.of("other"), held.of("a"));
     }
 }

@@ -13,6 +13,7 @@ import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
+import io.regent.common.HealthFinding;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
 import java.time.Duration;
@@ -38,6 +39,17 @@ import picocli.CommandLine.Option;
                     + " of expiring certificates, of internal topics with one replica, and of a restore's hold."
         })
 public final class HealthCommand implements Callable<Integer> {
+    private static final HealthFinding.Kind UNREACHABLE = new HealthFinding.Kind("cluster-unreachable", "{}");
+
+    private static final HealthFinding.Kind LOOKUP_FAILED =
+            new HealthFinding.Kind("cluster-unreachable", "cannot find the brokers in ZooKeeper: {}");
+
+    private static final HealthFinding.Kind NO_QUORUM = new HealthFinding.Kind(
+            "zookeeper-unreachable", "ZooKeeper at {} does not respond, so no failover is possible");
+
+    private static final HealthFinding.Kind SERVER_DOWN =
+            new HealthFinding.Kind("zookeeper-server-down", "{} is not running; the other servers are still a quorum");
+
     /** One wait for the first broker, and one for all others. */
     private static final int WAITS = 2;
 
@@ -71,11 +83,7 @@ public final class HealthCommand implements Callable<Integer> {
         CompletableFuture<ClientOptions.Target> lookup =
                 Background.start(options::target).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         return Background.failureOf(lookup)
-                .map(reason -> report(
-                        Optional.empty(),
-                        List.of("cannot find the brokers in ZooKeeper: " + reason),
-                        List.of(),
-                        Map.of()))
+                .map(reason -> report(Optional.empty(), List.of(LOOKUP_FAILED.of(reason)), List.of(), Map.of()))
                 .orElseGet(() -> check(lookup.join()));
     }
 
@@ -91,11 +99,11 @@ public final class HealthCommand implements Callable<Integer> {
                     "--broker-only needs the address of one broker: give --bootstrap-server HOST:PORT");
         }
         HealthReports reports = HealthReports.request(destination.addresses(), destination.settings(), timeout);
-        List<String> problems = new ArrayList<>();
+        List<HealthFinding> problems = new ArrayList<>();
         try {
             Contact.first(destination, timeout).close();
         } catch (CommandFailure e) {
-            problems.add(e.getMessage());
+            problems.add(UNREACHABLE.of(e.getMessage()));
         }
         problems.addAll(reports.stalls());
         return report(
@@ -124,8 +132,8 @@ public final class HealthCommand implements Callable<Integer> {
         Optional<String> failure = Background.failureOf(pending);
         Optional<ClusterHealth> cluster = failure.isPresent() ? Optional.empty() : Optional.of(pending.join());
         Optional<Boolean> zooKeeper = pendingZooKeeper.map(CompletableFuture::join);
-        List<String> problems =
-                new ArrayList<>(cluster.map(ClusterHealth::problems).orElseGet(() -> List.of(failure.orElseThrow())));
+        List<HealthFinding> problems = new ArrayList<>(
+                cluster.map(ClusterHealth::problems).orElseGet(() -> List.of(UNREACHABLE.of(failure.orElseThrow()))));
         if (!problems.isEmpty()) {
             problems.addAll(ofAddresses.stalls().stream()
                     .filter(stall -> !problems.contains(stall))
@@ -133,10 +141,9 @@ public final class HealthCommand implements Callable<Integer> {
                     .toList());
         }
         if (!zooKeeper.orElse(true)) {
-            problems.add("ZooKeeper at " + target.local().orElseThrow().zooKeeperConnect()
-                    + " does not respond, so no failover is possible");
+            problems.add(NO_QUORUM.of(target.local().orElseThrow().zooKeeperConnect()));
         }
-        List<String> warnings =
+        List<HealthFinding> warnings =
                 new ArrayList<>(cluster.map(ClusterHealth::warnings).orElse(List.of()));
         if (zooKeeper.orElse(false)) {
             warnings.addAll(missingServers(target.local().orElseThrow()));
@@ -153,12 +160,11 @@ public final class HealthCommand implements Callable<Integer> {
                         .with("zooKeeperReachable", zooKeeper));
     }
 
-    private static List<String> missingServers(LocalCluster local) {
+    private static List<HealthFinding> missingServers(LocalCluster local) {
         List<NodeName> running = local.runningZooKeepers();
         return local.state().zooKeepers().stream()
                 .filter(server -> !running.contains(server))
-                .map(server ->
-                        local.state().displayNameOf(server) + " is not running; the other servers are still a quorum")
+                .map(server -> SERVER_DOWN.of(local.state().displayNameOf(server)))
                 .toList();
     }
 
@@ -172,20 +178,25 @@ public final class HealthCommand implements Callable<Integer> {
                         local.clientSettings().zooKeeper()));
     }
 
-    private int report(Optional<String> summary, List<String> problems, List<String> warnings, Map<String, ?> details) {
+    private int report(
+            Optional<String> summary,
+            List<HealthFinding> problems,
+            List<HealthFinding> warnings,
+            Map<String, ?> details) {
         List<String> lines = new ArrayList<>();
         lines.add((problems.isEmpty() ? "Healthy" : "Unhealthy")
                 + summary.map(text -> ": " + text).orElse("")
                 + (warnings.isEmpty() ? "" : "; " + Units.count(warnings.size(), "warning")) + ".");
-        problems.forEach(problem -> lines.add("  problem: " + problem));
-        warnings.forEach(warning -> lines.add("  warning: " + warning));
+        problems.forEach(problem -> lines.add("  problem: " + problem.sentence()));
+        warnings.forEach(warning -> lines.add("  warning: " + warning.sentence()));
         options.output()
                 .result(
                         lines,
                         ImmutableMap.<String, Object>builder()
                                 .put("healthy", problems.isEmpty())
-                                .put("problems", problems)
-                                .put("warnings", warnings)
+                                .put("problems", HealthFinding.sentences(problems))
+                                .put("warnings", HealthFinding.sentences(warnings))
+                                .put("findings", HealthReports.documents(problems, warnings))
                                 .putAll(details)
                                 .buildOrThrow());
         return Output.exitCode(problems.isEmpty());

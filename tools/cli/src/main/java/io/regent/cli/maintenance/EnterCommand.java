@@ -104,7 +104,7 @@ final class EnterCommand implements Callable<Integer> {
     private static int refuse(StopVerdict verdict, Output output) {
         List<String> lines = new ArrayList<>(verdict.lines());
         lines.add(
-                "Refused; no mark was changed. Try again when the other replicas are in sync and out of maintenance, or give --force.");
+                "Refused; no mark was changed. Try again when the other replicas are in sync, have disk space and are out of maintenance, or give --force.");
         output.result(lines, document(verdict, false, new Handover(List.of(), List.of())));
         return Output.exitCode(false);
     }

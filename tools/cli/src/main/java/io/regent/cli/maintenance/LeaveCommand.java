@@ -1,5 +1,6 @@
 package io.regent.cli.maintenance;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
@@ -7,6 +8,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.maintenance.Recovery;
 import io.regent.admin.operations.ClusterBrokers;
+import io.regent.admin.operations.ClusterSpace;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.Polling;
 import io.regent.admin.output.Document;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -137,8 +140,13 @@ final class LeaveCommand implements Callable<Integer> {
             throw new CommandFailure("another command has put " + Output.brokers(marked) + " into maintenance again");
         }
         ClusterImage image = cluster.imageWithoutSilentBrokers(stored.marks());
+        // The brokers are asked only if a partition is not yet as it should be, and its broker is live.
+        Supplier<ClusterSpace> space = Suppliers.memoize(() -> cluster.space(image));
         Recovery recovery = Recovery.of(
-                ids, image, image.storesHistory() && stored.controllerKind() == OperationZnodes.ControllerKind.REGENT);
+                ids,
+                image,
+                image.storesHistory() && stored.controllerKind() == OperationZnodes.ControllerKind.REGENT,
+                (id, partition) -> image.isLive(id) && space.get().isShort(id, partition));
         if (!recovery.isComplete()) {
             progress.update("Waiting for " + recovery.missing());
         }
@@ -173,8 +181,12 @@ final class LeaveCommand implements Callable<Integer> {
             section(lines, "Not in sync", recovery.notInSync());
             section(lines, "Not led by the preferred leader", recovery.notLeading());
         } else if (!returning.isEmpty()) {
-            lines.add("Out of maintenance, in sync and leading again: " + Output.brokers(returning) + ".");
+            lines.add((recovery.shortOfSpace().isEmpty()
+                            ? "Out of maintenance, in sync and leading again: "
+                            : "Out of maintenance and in sync: ")
+                    + Output.brokers(returning) + ".");
         }
+        section(lines, "Held back by a disk that is short of space", recovery.shortOfSpace());
         section(lines, "Without a leader", recovery.leaderless());
         return lines;
     }
@@ -200,6 +212,8 @@ final class LeaveCommand implements Callable<Integer> {
                 Output.partitions(recovery.notInSync()),
                 "notLeading",
                 Output.partitions(recovery.notLeading()),
+                "shortOfSpace",
+                Output.partitions(recovery.shortOfSpace()),
                 "leaderless",
                 Output.partitions(recovery.leaderless()));
     }

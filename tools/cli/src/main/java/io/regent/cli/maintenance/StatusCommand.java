@@ -3,6 +3,7 @@ package io.regent.cli.maintenance;
 import com.google.common.collect.ImmutableMap;
 import io.regent.admin.common.Units;
 import io.regent.admin.operations.ClusterBrokers;
+import io.regent.admin.operations.ClusterSpace;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.PlanReport;
 import io.regent.admin.output.JsonValues;
@@ -12,6 +13,7 @@ import io.regent.cli.client.ClientOptions;
 import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -34,6 +36,7 @@ final class StatusCommand implements Runnable {
      * Its components are the fields of the JSON.
      *
      * @param maintenanceSinceMs the wall-clock time at which its maintenance began
+     * @param shortOfSpace how many of its replicas are on a disk that is short of space
      */
     private record Row(
             int id,
@@ -42,12 +45,12 @@ final class StatusCommand implements Runnable {
             boolean drained,
             int replicas,
             long inSync,
-            long leaders) {
+            long leaders,
+            long shortOfSpace) {
 
-        static Row of(int id, ClusterImage image) {
-            List<PartitionState> states = RestartCheck.partitionsOn(Set.of(id), image).stream()
-                    .map(image::state)
-                    .toList();
+        static Row of(int id, ClusterImage image, ClusterSpace space) {
+            List<PartitionId> held = RestartCheck.partitionsOn(Set.of(id), image);
+            List<PartitionState> states = held.stream().map(image::state).toList();
             return new Row(
                     id,
                     image.isLive(id),
@@ -59,6 +62,9 @@ final class StatusCommand implements Runnable {
                             .count(),
                     states.stream()
                             .filter(state -> image.isLive(id) && state.leader() == id)
+                            .count(),
+                    held.stream()
+                            .filter(partition -> space.isShort(id, partition))
                             .count());
         }
 
@@ -83,11 +89,12 @@ final class StatusCommand implements Runnable {
         try (OperatedCluster cluster = access.openZooKeeper()) {
             OperationZnodes.Stored stored = cluster.readAfterTakeover(output);
             ClusterImage image = cluster.imageWithoutSilentBrokers(stored.marks());
+            ClusterSpace space = cluster.space(image);
             List<Row> rows = ClusterBrokers.known(image).stream()
-                    .map(id -> Row.of(id, image))
+                    .map(id -> Row.of(id, image, space))
                     .toList();
             output.result(
-                    lines(stored, rows),
+                    lines(stored, rows, space),
                     ImmutableMap.of(
                             "maintenance",
                             stored.marks().maintenance().keySet(),
@@ -102,7 +109,7 @@ final class StatusCommand implements Runnable {
         }
     }
 
-    private static List<String> lines(OperationZnodes.Stored stored, List<Row> rows) {
+    private static List<String> lines(OperationZnodes.Stored stored, List<Row> rows, ClusterSpace space) {
         Set<Integer> marked = stored.marks().maintenance().keySet();
         List<String> lines = new ArrayList<>();
         if (stored.marksZnode().isUnreadable()) {
@@ -116,6 +123,7 @@ final class StatusCommand implements Runnable {
         TextTable table = new TextTable("BROKER", "STATE", "MAINTENANCE", "DRAINED", "REPLICAS", "IN SYNC", "LEADERS");
         rows.forEach(row -> table.row(row.cells()));
         lines.addAll(table.lines());
+        lines.addAll(space.lines());
         switch (stored.controllerKind()) {
             case KAFKA ->
                 lines.add("The controller, broker " + stored.controllerId().orElseThrow()

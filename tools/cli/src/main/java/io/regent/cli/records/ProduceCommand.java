@@ -17,6 +17,7 @@ import io.regent.broker.metadata.TopicMetadata;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
 import io.regent.cli.common.DryRunOption;
+import io.regent.common.HealthFinding;
 import io.regent.local.process.CleanUp;
 import java.io.IOException;
 import java.io.InputStream;
@@ -376,10 +377,10 @@ public final class ProduceCommand implements Callable<Integer> {
         if (!(failure instanceof RetriableException)) {
             return Background.reason(failure);
         }
-        CompletableFuture<List<String>> problems = Background.start(
-                () -> ClusterHealth.read(destination, DIAGNOSIS_TIMEOUT, contact -> contact.metadata(List.of(topic)))
+        CompletableFuture<List<String>> problems = Background.start(() -> HealthFinding.sentences(
+                ClusterHealth.read(destination, DIAGNOSIS_TIMEOUT, contact -> contact.metadata(List.of(topic)))
                         .partitions()
-                        .problems());
+                        .problems()));
         List<String> reasons = Background.failureOf(problems).map(List::of).orElseGet(problems::join);
         return "no acknowledgement within " + Units.duration(timeout.get()) + " (a broker may still have stored some); "
                 + (reasons.isEmpty() ? "see: " + destination.suggest("health") : String.join("; ", reasons));

@@ -1,5 +1,6 @@
 package io.regent.cli.health;
 
+import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,6 +17,7 @@ import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.records.Clients;
+import io.regent.common.HealthFinding;
 import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.testing.TestPorts;
 import java.net.InetAddress;
@@ -238,14 +240,17 @@ class HealthTest {
         Map<String, Errors> failed = Map.of("/a", Errors.NONE, "/b", Errors.KAFKA_STORAGE_ERROR);
 
         assertThat(withDirectories(failed, lackingSecond(0, 2)).problems())
+                .map(HealthFinding::sentence)
                 .containsExactly("broker 2 has lost its log directory /b, with 1 replica");
         assertThat(withDirectories(Map.of(), lackingSecond(0, 2)).problems())
+                .map(HealthFinding::sentence)
                 .containsExactly("broker 2 has probably lost a log directory, with 1 replica");
         assertThat(withDirectories(Map.of("/a", Errors.NONE), lackingSecond(0, 2))
                         .problems())
                 .isEmpty();
         assertThat(withDirectories(failed, inSync(0, 1)).problems()).isEmpty();
         assertThat(withDirectories(failed, inSync(0, 1)).warnings())
+                .map(HealthFinding::sentence)
                 .containsExactly("broker 2 has lost its log directory /b");
     }
 
@@ -296,17 +301,25 @@ class HealthTest {
                         List.of(),
                         inSync,
                         reports(reports))
-                .problems();
+                .problems().stream().map(HealthFinding::sentence).toList();
     }
 
     @Test
     void aStallIsAlwaysNamedAndALeadersOtherReasonsIfNothingElseIsWrong() {
-        HealthReport fenced = new HealthReport(false, List.of("broker 1 is fenced"));
+        HealthReport fenced = new HealthReport(false, List.of(UNCLASSIFIED.of("broker 1 is fenced")));
 
         assertThat(problems(Optional.of(1), HealthReport.NONE, fenced)).containsExactly("broker 1 is fenced");
         assertThat(problems(Optional.empty(), fenced, HealthReport.ofStall(2)))
                 .containsExactly(
                         "there is no active controller", "the disk of broker 2 has stalled, and has not recovered yet");
+    }
+
+    @Test
+    void aLackOfSpaceIsNamedBesideOtherProblems() {
+        HealthFinding noSpace = new HealthFinding.Kind("writes-lack-space", "no space").of();
+
+        assertThat(problems(Optional.empty(), new HealthReport(false, List.of(noSpace))))
+                .containsExactly("there is no active controller", "no space");
     }
 
     /** A partition on brokers 1 and 2, of which only the first is in sync. */
@@ -343,6 +356,7 @@ class HealthTest {
                                 catchingUp,
                                 reports())
                         .problems())
+                .map(HealthFinding::sentence)
                 .containsExactly(
                         "there is no active controller",
                         "cannot reach broker 2 at its advertised address b:1 (unknown host)");

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.connect.ZooKeeperView;
+import io.regent.admin.maintenance.Recovery;
+import io.regent.admin.maintenance.StopVerdict;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
@@ -15,9 +17,11 @@ import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.znode.SilenceZnodes;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -35,11 +39,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands against three brokers, each of which is the preferred leader of one partition with three replicas. */
 @Tag("thorough")
 class MaintenanceTest {
+    private static final Map<Integer, Map<String, String>> SETTINGS = new HashMap<>();
     private static CommandCluster cluster;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        cluster = new CommandCluster(directory, 3);
+        cluster = new CommandCluster(directory, 3, "", SETTINGS);
         cluster.createTopic("t", Map.of(), List.of(List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 1, 2)));
         cluster.createTopic("single", Map.of(), List.of(List.of(3)));
     }
@@ -94,6 +99,45 @@ class MaintenanceTest {
             assertThat(third.get("leaders").asInt(-1)).isZero();
             cluster.run("maintenance check 1").exitsWith(1);
         }
+    }
+
+    @Test
+    void aReplicaOnAShortDiskCountsAsMissing(@TempDir Path sameDisk) throws Exception {
+        // With two thirds of its reserve left, a broker refuses producers and still copies.
+        restart(
+                3,
+                Map.of(
+                        "regent.log.disk.reserve.bytes",
+                        Long.toString(sameDisk.toFile().getUsableSpace() / 2 * 3)));
+        try {
+            assertThat(cluster.run("maintenance check 2").exitsWith(1).out())
+                    .contains(
+                            "puts 3 partitions at risk", "t-0 would refuse producers", "broker 3 short of disk space");
+            assertThat(cluster.run("maintenance enter 2").exitsWith(1).out()).contains("Refused");
+            assertThat(cluster.run("maintenance status --json").json().findValuesAsText("shortOfSpace"))
+                    .containsExactly("0", "0", "4");
+            await().atMost(CommandCluster.TIMEOUT)
+                    .untilAsserted(() -> assertThat(
+                                    cluster.run("health --json").exitsWith(1).out())
+                            .contains("writes-lack-space", "(topic single)"));
+
+            cluster.run("maintenance enter 3 --timeout 60s").exitsWith(0);
+            assertThat(cluster.run("maintenance leave 3 --timeout 60s")
+                            .exitsWith(0)
+                            .out())
+                    .contains("short of space", "t-2");
+        } finally {
+            restart(3, Map.of());
+        }
+    }
+
+    private static void restart(int id, Map<String, String> settings) {
+        cluster.stop(id);
+        SETTINGS.put(id, settings);
+        cluster.start(id);
+        await().atMost(CommandCluster.TIMEOUT)
+                .until(() -> Recovery.of(Set.of(id), cluster.operated().image(), true, (broker, partition) -> false)
+                        .isInSync());
     }
 
     @Test
@@ -218,6 +262,12 @@ class MaintenanceTest {
             ClusterImage image =
                     overTls.image().edit().setKnownBrokers(KnownBrokers.NONE).image();
 
+            assertThat(StopVerdict.read(new TreeSet<>(Set.of(1)), overTls.read(), overTls))
+                    .satisfies(
+                            verdict -> assertThat(verdict.check().atRisk()).isEmpty(),
+                            verdict -> assertThat(verdict.unchecked()).noneMatch(gap -> gap.contains("space")),
+                            verdict -> assertThat(verdict.lines())
+                                    .anyMatch(line -> line.startsWith("Assumed to have disk space")));
             assertThat(overTls.withMinIsr(image).unknown())
                     .containsOnlyKeys(1, 2, 3)
                     .allSatisfy((id, reason) -> assertThat(reason).contains("no SSL listener"));

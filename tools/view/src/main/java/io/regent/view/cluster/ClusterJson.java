@@ -19,6 +19,7 @@ import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
+import io.regent.common.HealthFinding;
 import io.regent.controller.loop.status.NoticedDeath;
 import io.regent.metadata.Finding;
 import io.regent.metadata.ForeignRate;
@@ -130,7 +131,7 @@ public final class ClusterJson implements AutoCloseable {
                                 ? controller(now.controllerId().getAsInt())
                                 : null)
                 .with("findings", Lists.transform(broker.controller().findings(), ClusterJson::finding))
-                .with("writeObstacles", health.get().obstacles())
+                .with("writeObstacles", HealthFinding.sentences(health.get().obstacles()))
                 .with("health", healthOfAll())
                 .with("brokers", brokers.values())
                 .with("partitions", partitions(overview, query))
@@ -185,11 +186,13 @@ public final class ClusterJson implements AutoCloseable {
         HealthReports reports = HealthReports.of(
                         healthOfOthers.get().map(Reading.Sample::value).orElse(List.of()))
                 .with(health.get().unrestricted());
-        return Document.of(
-                        "problems",
-                        Stream.concat(reports.stalls().stream(), reports.problems().stream())
-                                .toList())
-                .with("warnings", reports.warnings());
+        List<HealthFinding> problems = Stream.of(reports.stalls(), reports.independentObstacles(), reports.problems())
+                .flatMap(List::stream)
+                .toList();
+        List<HealthFinding> warnings = reports.warnings();
+        return Document.of("problems", HealthFinding.sentences(problems))
+                .with("warnings", HealthFinding.sentences(warnings))
+                .with("findings", HealthReports.documents(problems, warnings));
     }
 
     private static Document partitions(Overview overview, ClusterQuery query) {

@@ -1,5 +1,6 @@
 package io.regent.controller.zk.store;
 
+import io.regent.common.HealthFinding;
 import io.regent.controller.loop.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Feature;
@@ -16,6 +17,10 @@ import org.slf4j.LoggerFactory;
  * for {@link #describe}.
  */
 final class IncompatibleBrokers {
+    private static final HealthFinding.Kind INCOMPATIBLE = new HealthFinding.Kind(
+            "node-incompatible",
+            "node {} does not support the enabled features {}, and could become the controller; stop it");
+
     private static final Logger LOG = LoggerFactory.getLogger(IncompatibleBrokers.class);
 
     private volatile List<Feature> required = List.of();
@@ -53,11 +58,10 @@ final class IncompatibleBrokers {
     }
 
     /** No metadata lists these nodes, so a health check would not find them by itself. */
-    List<String> describe() {
+    List<HealthFinding> describe() {
         return Stream.concat(hidden.stream(), controllerOnlyNodes.stream())
                 .filter(node -> !isCompatible(node))
-                .map(node -> "node " + node.id() + " does not support the enabled features " + required
-                        + ", and could become the controller; stop it")
+                .map(node -> INCOMPATIBLE.of(node.id(), required))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.regent.controller.zk.store;
 
+import io.regent.common.HealthFinding;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.core.event.Event;
@@ -477,8 +478,8 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         }
     }
 
-    /** One clause for each registered node that lacks an enabled feature. Any thread may call it. */
-    public List<String> incompatibleNodes() {
+    /** One finding for each registered node that lacks an enabled feature. Any thread may call it. */
+    public List<HealthFinding> incompatibleNodes() {
         return watches.incompatible().describe();
     }
 

@@ -65,6 +65,25 @@ class RestartCheckTest {
         assertThat(describe(RestartCheck.of(Set.copyOf(ids(stopping)), image))).isEqualTo(result);
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+        # case                              | ISR   | min ISR | short | stopping | result
+        another is short                    | 1 2 3 | 2       | 3     | 2        | at risk, below
+        the short one stops                 | 1 2 3 | 2       | 3     | 3        | safe
+        enough others have room             | 1 2 3 | 1       | 3     | 2        | safe
+        the last with room                  | 1 2 3 | 1       | 1 3   | 2        | at risk, below
+        all are short                       | 1 2 3 | 2       | 1 2 3 | 1        | safe
+        the ISR still needs the short one   | 1 2   | 2       | 1     | 1        | at risk, below
+        """)
+    void countsAReplicaOnAShortDiskAsMissing(
+            String name, String isr, String minIsr, String lacking, int stopping, String result) {
+        ClusterImage image = image(ids("1 2 3"), ids(isr), Map.of(MinIsrOverrides.KEY, minIsr), List.of(), Set.of());
+
+        assertThat(describe(RestartCheck.of(
+                        Set.of(stopping), image, (id, partition) -> ids(lacking).contains(id))))
+                .isEqualTo(result);
+    }
+
     @Test
     void appliesTheHighestStaticMinimumOfTheReplicasBrokers() {
         KnownBrokers known = new KnownBrokers(
@@ -75,8 +94,8 @@ class RestartCheckTest {
         assertThat(RestartCheck.of(
                                 Set.of(1), image.edit().setKnownBrokers(known).image())
                         .atRisk())
-                .containsExactly(
-                        new RestartCheck.Risk(PARTITION, Replicas.of(1, 2, 3), Replicas.of(1, 2), Replicas.of(2), 2));
+                .containsExactly(new RestartCheck.Risk(
+                        PARTITION, Replicas.of(1, 2, 3), Replicas.of(1, 2), Replicas.of(2), Replicas.NONE, 2));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.regent.broker.log.cleaner;
 
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.TombstoneState;
+import io.regent.common.HealthFinding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,11 @@ import org.slf4j.LoggerFactory;
  * for which they are held long. docs/design/compaction.md has the rules. Thread-safe.
  */
 public final class TombstoneHolds {
+    private static final HealthFinding.Kind HELD = new HealthFinding.Kind(
+            "tombstones-held",
+            "expired tombstones or transaction markers of {}"
+                    + " have been held longer than delete.retention.ms for {}, which may lack them: {}");
+
     private static final Logger LOG = LoggerFactory.getLogger(TombstoneHolds.class);
 
     /** Even healthy replicas need a moment to flush, so a shorter hold is not reported with any retention. */
@@ -34,7 +40,7 @@ public final class TombstoneHolds {
     /** A copy that has all records below an offset, and what an operator can do if it does not advance. */
     private record Copy(long offset, String name, String remedy) {}
 
-    private record Hold(long sinceMs, Optional<String> warning) {}
+    private record Hold(long sinceMs, Optional<HealthFinding> warning) {}
 
     TombstoneHolds(Function<TopicPartition, Optional<PartitionLog>> futureLogs, Time time) {
         this.futureLogs = futureLogs;
@@ -46,10 +52,10 @@ public final class TombstoneHolds {
         others = replicas;
     }
 
-    /** Returns a clause for each partition whose expired tombstones or markers have been held for long. */
-    public Map<TopicPartition, String> warnings() {
-        Map<TopicPartition, String> warnings = new HashMap<>();
-        holds.forEach((log, hold) -> hold.warning().ifPresent(text -> warnings.put(log.topicPartition(), text)));
+    /** Returns a finding for each partition whose expired tombstones or markers have been held for long. */
+    public Map<TopicPartition, HealthFinding> warnings() {
+        Map<TopicPartition, HealthFinding> warnings = new HashMap<>();
+        holds.forEach((log, hold) -> hold.warning().ifPresent(found -> warnings.put(log.topicPartition(), found)));
         return warnings;
     }
 
@@ -107,18 +113,17 @@ public final class TombstoneHolds {
         long nowMs = time.hiResClockMs();
         Hold before = holds.getOrDefault(log, new Hold(nowMs, Optional.empty()));
         boolean isLong = nowMs - before.sinceMs() > Math.max(MIN_REPORTED_MS, log.config().deleteRetentionMs);
-        Optional<String> warning = isLong ? Optional.of(describe(log, lacking)) : Optional.empty();
+        Optional<HealthFinding> warning = isLong ? Optional.of(describe(log, lacking)) : Optional.empty();
         holds.put(log, new Hold(before.sinceMs(), warning));
         if (warning.isPresent() && before.warning().isEmpty()) {
-            LOG.warn("The {}", warning.get());
+            LOG.warn("The {}", warning.get().sentence());
         }
     }
 
-    /** All replicas use the same words, so that a report about the cluster shows them once. */
-    private static String describe(PartitionLog log, List<Copy> lacking) {
-        return "expired tombstones or transaction markers of " + log.topicPartition()
-                + " have been held longer than delete.retention.ms for "
-                + lacking.stream().map(Copy::name).collect(Collectors.joining(" and ")) + ", which may lack them: "
-                + lacking.stream().map(Copy::remedy).distinct().collect(Collectors.joining("; "));
+    private static HealthFinding describe(PartitionLog log, List<Copy> lacking) {
+        return HELD.of(
+                log.topicPartition(),
+                lacking.stream().map(Copy::name).collect(Collectors.joining(" and ")),
+                lacking.stream().map(Copy::remedy).distinct().collect(Collectors.joining("; ")));
     }
 }

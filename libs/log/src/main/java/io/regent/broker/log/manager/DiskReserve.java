@@ -113,10 +113,6 @@ public final class DiskReserve {
         return findings.stream().distinct().toList();
     }
 
-    public List<String> warnings(String broker) {
-        return findings(broker).stream().map(HealthFinding::sentence).toList();
-    }
-
     /** A topic that is only compacted ignores its retention, and its oldest records may be live. */
     private String remedy(LogDirectory dir) {
         return bytesIn(dir, log -> !log.config().delete) > bytesIn(dir, log -> log.config().delete)

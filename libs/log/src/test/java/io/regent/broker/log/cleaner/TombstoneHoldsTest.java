@@ -262,7 +262,7 @@ class TombstoneHoldsTest {
 
         time.sleep(RETENTION_MS + 1);
         leader.cleanDue();
-        assertThat(holds.warnings().get(PARTITION)).contains("keys-0", "for broker 1,", "reassign");
+        assertThat(holds.warnings().get(PARTITION).sentence()).contains("keys-0", "for broker 1,", "reassign");
 
         replicas.get(1).catchUp(leader);
         leader.cleanDue();

@@ -1,0 +1,140 @@
+package io.regent.broker.api.routing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.regent.common.HealthFinding;
+import io.regent.common.Printable;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.protocol.types.ArrayOf;
+import org.apache.kafka.common.protocol.types.Field;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.protocol.types.Schema;
+import org.apache.kafka.common.protocol.types.Struct;
+import org.apache.kafka.common.protocol.types.Type;
+
+/**
+ * Encodes a {@link HealthReport} as tagged fields of an ApiVersions response. Pure.
+ *
+ * <p>Regent 1.0.0 and older write and read only sentences, so a response has both those and the values. A finding
+ * carries its wording, so that a command can print the codes of a newer broker. A reader ignores fields that a later
+ * release appends to the report.
+ */
+final class HealthTags {
+    // Kafka numbers its own tags from 0.
+    private static final int TAG_OF_STALL = 20_000;
+    private static final int TAG_OF_PARTITIONS = 20_001;
+    private static final int TAG_OF_PROBLEMS = 20_002;
+    private static final int TAG_OF_WARNINGS = 20_003;
+    static final int TAG_OF_VALUES = 20_004;
+
+    private static final Type STRINGS = new ArrayOf(Type.STRING);
+    private static final Schema FINDING = new Schema(
+            new Field("code", Type.STRING),
+            new Field("wording", Type.STRING),
+            new Field("values", STRINGS),
+            new Field("topics", STRINGS),
+            new Field("clients", STRINGS));
+    private static final Schema REPLICA =
+            new Schema(new Field("topic", Type.STRING), new Field("partition", Type.INT32));
+    private static final Schema REPORT = new Schema(
+            new Field("obstacles", new ArrayOf(FINDING)),
+            new Field("problems", new ArrayOf(FINDING)),
+            new Field("warnings", new ArrayOf(FINDING)),
+            new Field("all_short", Type.BOOLEAN),
+            new Field("short_replicas", new ArrayOf(REPLICA)));
+
+    private HealthTags() {}
+
+    static void write(HealthReport report, ApiVersionsResponseData response) {
+        Object[] replicas = report.space().shortReplicas().stream()
+                .map(id -> new Struct(REPLICA).set("topic", id.topic()).set("partition", id.partition()))
+                .toArray();
+        Struct values = new Struct(REPORT)
+                .set("obstacles", encode(report.obstacles()))
+                .set("problems", encode(report.problems()))
+                .set("warnings", encode(report.warnings()))
+                .set("all_short", report.space().allShort())
+                .set("short_replicas", replicas);
+        ByteBuffer bytes = ByteBuffer.allocate(values.sizeOf());
+        values.writeTo(bytes);
+        response.unknownTaggedFields()
+                .addAll(List.of(
+                        asLines(report.stalled() ? TAG_OF_STALL : TAG_OF_PARTITIONS, report.obstacles()),
+                        asLines(TAG_OF_PROBLEMS, report.problems()),
+                        asLines(TAG_OF_WARNINGS, report.warnings()),
+                        new RawTaggedField(TAG_OF_VALUES, bytes.array())));
+    }
+
+    static HealthReport read(ApiVersionsResponseData response) {
+        boolean stalled = !ofLines(response, TAG_OF_STALL).isEmpty();
+        Optional<byte[]> bytes = field(response, TAG_OF_VALUES);
+        if (bytes.isEmpty()) {
+            return new HealthReport(stalled, ofLines(response, stalled ? TAG_OF_STALL : TAG_OF_PARTITIONS))
+                    .with(ofLines(response, TAG_OF_PROBLEMS), ofLines(response, TAG_OF_WARNINGS));
+        }
+        Struct values = REPORT.read(ByteBuffer.wrap(bytes.get()));
+        var replicas = structs(values, "short_replicas")
+                .map(id -> new TopicPartition(id.getString("topic"), id.getInt("partition")))
+                .collect(Collectors.toSet());
+        return new HealthReport(stalled, decode(values, "obstacles"))
+                .with(decode(values, "problems"), decode(values, "warnings"))
+                .withSpace(new ReplicaSpace(values.getBoolean("all_short"), replicas));
+    }
+
+    private static Object[] encode(List<HealthFinding> findings) {
+        return findings.stream()
+                .map(finding -> new Struct(FINDING)
+                        .set("code", finding.code())
+                        .set("wording", finding.kind().wording())
+                        .set("values", finding.values().toArray())
+                        .set("topics", finding.topics().toArray())
+                        .set("clients", finding.clients().toArray()))
+                .toArray();
+    }
+
+    private static List<HealthFinding> decode(Struct report, String name) {
+        return structs(report, name)
+                .map(each -> new HealthFinding(
+                        new HealthFinding.Kind(each.getString("code"), Printable.of(each.getString("wording"))),
+                        strings(each, "values"),
+                        strings(each, "topics"),
+                        strings(each, "clients")))
+                .toList();
+    }
+
+    private static Stream<Struct> structs(Struct parent, String name) {
+        return Arrays.stream(parent.getArray(name)).map(Struct.class::cast);
+    }
+
+    private static List<String> strings(Struct parent, String name) {
+        return Arrays.stream(parent.getArray(name))
+                .map(text -> Printable.of((String) text))
+                .toList();
+    }
+
+    private static RawTaggedField asLines(int tag, List<HealthFinding> findings) {
+        return new RawTaggedField(
+                tag, String.join("\n", HealthFinding.sentences(findings)).getBytes(UTF_8));
+    }
+
+    private static List<HealthFinding> ofLines(ApiVersionsResponseData response, int tag) {
+        return field(response, tag).stream()
+                .flatMap(bytes -> new String(bytes, UTF_8).lines())
+                .map(line -> HealthFinding.UNCLASSIFIED.of(Printable.of(line)))
+                .toList();
+    }
+
+    private static Optional<byte[]> field(ApiVersionsResponseData response, int tag) {
+        return response.unknownTaggedFields().stream()
+                .filter(field -> field.tag() == tag)
+                .map(RawTaggedField::data)
+                .findFirst();
+    }
+}

@@ -1,0 +1,40 @@
+package io.regent.admin.operations;
+
+import com.google.common.collect.Maps;
+import io.regent.admin.output.Output;
+import io.regent.broker.api.routing.ReplicaSpace;
+import io.regent.controller.core.leadership.RestartCheck;
+import io.regent.metadata.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The replicas that brokers report as short of disk space. A broker that reports nothing, like Kafka's, has room. Pure.
+ */
+public record ClusterSpace(BrokerQueries.Responses<ReplicaSpace> reports) implements RestartCheck.Space {
+    @Override
+    public boolean isShort(int brokerId, PartitionId partition) {
+        return reports.values()
+                .getOrDefault(brokerId, ReplicaSpace.AMPLE)
+                .isShort(new TopicPartition(partition.topic(), partition.partition()));
+    }
+
+    /** Names the brokers that are short or did not respond, if there are any. */
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        Set<Integer> lacking = Maps.filterValues(reports.values(), space -> !space.equals(ReplicaSpace.AMPLE))
+                .keySet();
+        if (!lacking.isEmpty()) {
+            lines.add("Short of disk space: " + Output.brokers(lacking)
+                    + ". See \"regent health\" for the topics that refuse writes.");
+        }
+        if (!reports.failures().isEmpty()) {
+            lines.add("Assumed to have disk space: "
+                    + Output.brokers(reports.failures().keySet()) + " ("
+                    + reports.failures().firstEntry().getValue() + ")");
+        }
+        return lines;
+    }
+}

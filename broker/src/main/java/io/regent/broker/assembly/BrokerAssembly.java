@@ -336,7 +336,7 @@ public final class BrokerAssembly {
         checkAdvertisedAddress(self, configuration.current(), server);
         startHealing(self, controller);
         startReporters(self, configuration, sensors);
-        Runnable controlledShutdown = () -> handOverLeaders(self, replicas, shutdownChannel, zooKeeper);
+        Runnable controlledShutdown = () -> handOverLeaders(self, replicas, controller, shutdownChannel, zooKeeper);
         return new RunningNode(
                 self.id(),
                 self.registrar()::advertised,
@@ -942,10 +942,15 @@ public final class BrokerAssembly {
     }
 
     private void handOverLeaders(
-            Member self, ReplicaManager replicas, ControllerChannel channel, ZooKeeperReachability zooKeeper) {
+            Member self,
+            ReplicaManager replicas,
+            LocalControllerNode controller,
+            ControllerChannel channel,
+            ZooKeeperReachability zooKeeper) {
         replicas.prepareShutdown();
-        new ControlledShutdownRequester(
-                        self.id(), config, self.registrar()::epoch, channel::send, zooKeeper::lostSinceMs, Time.SYSTEM)
+        Supplier<ControlledShutdownRequester.View> view = () -> new ControlledShutdownRequester.View(
+                metadata.current(), controller.controllerId().isPresent(), zooKeeper.lostSinceMs());
+        new ControlledShutdownRequester(self.id(), config, self.registrar()::epoch, channel::send, view, Time.SYSTEM)
                 .run();
     }
 }

@@ -1,16 +1,19 @@
 package io.regent.broker.cluster.controller;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.metadata.PartitionMetadata;
+import io.regent.broker.metadata.TopicMetadata;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ControlledShutdownRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -24,7 +27,9 @@ import org.slf4j.LoggerFactory;
  * Asks the controller for a controlled shutdown, so that other brokers lead this broker's partitions before it stops.
  *
  * <p>Called once, by the thread that shuts the broker down. It gives up after a limited time: a broker must be able to
- * stop even if ZooKeeper or the controller cannot be reached (KAFKA-9189).
+ * stop even if ZooKeeper or the controller cannot be reached (KAFKA-9189). Every wait ends early once it cannot
+ * succeed: if no other replica is left to take over, or if the cluster has had no working controller for longer than an
+ * election takes.
  */
 public final class ControlledShutdownRequester {
     private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdownRequester.class);
@@ -34,7 +39,16 @@ public final class ControlledShutdownRequester {
      */
     private static final long ATTEMPT_TIMEOUT_MS = 10_000;
 
-    private static final long CONNECTION_CHECK_MS = 200;
+    /** The timeout of a broker without a successor. Its request only tells the controller that the stop is planned. */
+    private static final long NOTICE_TIMEOUT_MS = 2_000;
+
+    /**
+     * How long ZooKeeper or a controller may be absent. This covers an election of either, including the head start
+     * that an unfit node gives to others, and leaves half of the ten seconds after which Docker kills a container.
+     */
+    static final long ELECTION_MS = 5_000;
+
+    private static final long CHECK_MS = 50;
 
     /**
      * Time for clients to learn the new leaders from this broker and reach them, before a controller failover adds
@@ -48,119 +62,180 @@ public final class ControlledShutdownRequester {
     /** How many held requests do not count as attempts. They outlast the controller's handover. */
     private static final int MAX_HELD = 3;
 
-    private enum Result {
-        DONE,
-        HELD,
-        FAILED
-    }
+    /**
+     * What this broker knows of its cluster at one moment.
+     *
+     * @param hasController whether some node holds {@code /controller}
+     * @param zooKeeperLostMs when ZooKeeper became unreachable, in milliseconds since 1970; empty while connected
+     */
+    public record View(MetadataSnapshot metadata, boolean hasController, OptionalLong zooKeeperLostMs) {}
 
     private final int brokerId;
     private final BrokerConfig config;
     private final LongSupplier brokerEpoch;
     private final BiFunction<ControlledShutdownRequest.Builder, Long, CompletableFuture<ClientResponse>> channel;
-    private final Supplier<OptionalLong> zooKeeperLostMs;
+    private final Supplier<View> view;
     private final Time time;
 
-    /**
-     * @param channel sends a request to the controller, with a timeout in milliseconds
-     * @param zooKeeperLostMs when ZooKeeper became unreachable, in milliseconds since 1970; empty while connected
-     */
+    /** When this stop last saw both ZooKeeper and a controller, or else when it began. */
+    private long controllerSeenMs;
+
+    /** @param channel sends a request to the controller, with a timeout in milliseconds */
     public ControlledShutdownRequester(
             int brokerId,
             BrokerConfig config,
             LongSupplier brokerEpoch,
             BiFunction<ControlledShutdownRequest.Builder, Long, CompletableFuture<ClientResponse>> channel,
-            Supplier<OptionalLong> zooKeeperLostMs,
+            Supplier<View> view,
             Time time) {
         this.brokerId = brokerId;
         this.config = config;
         this.brokerEpoch = brokerEpoch;
         this.channel = channel;
-        this.zooKeeperLostMs = zooKeeperLostMs;
+        this.view = view;
         this.time = time;
+        this.controllerSeenMs = time.hiResClockMs();
     }
 
     public void run() {
         int attempts = config.controlledShutdownMaxRetries();
         int left = attempts;
         int held = 0;
-        while (left > 0) {
-            if (!mayReachZooKeeper()) {
-                LOG.warn("Skipping the controlled shutdown: ZooKeeper is unreachable, so no leader can be moved");
+        while (left > 0 && !Thread.currentThread().isInterrupted()) {
+            long sinceMs = time.hiResClockMs();
+            Optional<List<TopicPartition>> remaining = attempt();
+            if (remaining.filter(List::isEmpty).isPresent()) {
+                time.sleep(HANDOVER_MS);
+                logCompletion();
                 return;
             }
-            Result result = attempt();
-            if (result == Result.DONE) {
-                pause(HANDOVER_MS);
-                return;
-            }
-            if (result == Result.HELD && held < MAX_HELD) {
+            if (remaining.isPresent() && time.hiResClockMs() - sinceMs >= HELD_MS && held < MAX_HELD) {
                 held++;
                 continue;
             }
             left--;
-            if (left > 0 && mayReachZooKeeper() && !pause(config.controlledShutdownRetryBackoffMs())) {
+            // The time that an attempt has waited counts towards the back-off.
+            long retryMs = left > 0 ? config.controlledShutdownRetryBackoffMs() : 0;
+            if (!backOff(sinceMs, retryMs, remaining)) {
                 return;
             }
         }
         LOG.warn("Controlled shutdown did not move all leaders in {} attempts; shutting down anyway", attempts);
     }
 
-    /**
-     * A ZooKeeper server often stops at the same moment as a broker, as when their host shuts down. A third of the
-     * session timeout covers the election and the new connection that follow.
-     */
-    private boolean mayReachZooKeeper() {
-        long nowMs = time.milliseconds();
-        return nowMs - zooKeeperLostMs.get().orElse(nowMs) <= config.zookeeperSessionTimeoutMs() / 3;
-    }
-
-    private Result attempt() {
-        long sinceMs = time.hiResClockMs();
+    /** Returns the partitions that remain, or empty if the request has failed. */
+    private Optional<List<TopicPartition>> attempt() {
         ControlledShutdownRequest.Builder request = new ControlledShutdownRequest.Builder(
                 new ControlledShutdownRequestData().setBrokerId(brokerId).setBrokerEpoch(brokerEpoch.getAsLong()),
                 ApiKeys.CONTROLLED_SHUTDOWN.latestVersion());
-        try {
-            ControlledShutdownResponse response = (ControlledShutdownResponse)
-                    awaitResponse(channel.apply(request, ATTEMPT_TIMEOUT_MS)).responseBody();
-            int remaining = response.data().remainingPartitions().size();
-            if (response.error() == Errors.NONE && remaining == 0) {
-                LOG.info("The controller has moved all leaders away");
-                return Result.DONE;
+        CompletableFuture<ClientResponse> pending =
+                channel.apply(request, sharesPartitions() ? ATTEMPT_TIMEOUT_MS : NOTICE_TIMEOUT_MS);
+        while (!pending.isDone()) {
+            if (!expectsController() || !pause(CHECK_MS)) {
+                return Optional.empty();
             }
+        }
+        if (pending.isCompletedExceptionally()) {
+            LOG.info(
+                    "The controlled shutdown request failed: {}",
+                    pending.exceptionNow().toString());
+            return Optional.empty();
+        }
+        ControlledShutdownResponse response =
+                (ControlledShutdownResponse) pending.resultNow().responseBody();
+        List<TopicPartition> remaining = response.data().remainingPartitions().stream()
+                .map(each -> new TopicPartition(each.topicName(), each.partitionIndex()))
+                .toList();
+        if (response.error() != Errors.NONE || !remaining.isEmpty()) {
             LOG.info(
                     "Controlled shutdown is incomplete (error {}): this broker has yet to hand over {} partitions",
                     response.error(),
-                    remaining);
-            if (response.error() == Errors.NONE && time.hiResClockMs() - sinceMs >= HELD_MS) {
-                return Result.HELD;
-            }
-        } catch (ExecutionException e) {
-            LOG.info("The controlled shutdown request failed: {}", e.getCause().toString());
-        } catch (CancellationException e) {
-            LOG.info("Abandoned the controlled shutdown request, because the connection to ZooKeeper was lost");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+                    remaining.size());
         }
-        return Result.FAILED;
+        return response.error() == Errors.NONE ? Optional.of(remaining) : Optional.empty();
+    }
+
+    /** Waits for the next attempt. Returns false, and logs why, as soon as that attempt cannot move a leader. */
+    private boolean backOff(long sinceMs, long backOffMs, Optional<List<TopicPartition>> remaining) {
+        long leftMs;
+        do {
+            if (!expectsController()) {
+                LOG.warn(
+                        "Skipping the controlled shutdown: {}, so no leader can be moved",
+                        view.get().zooKeeperLostMs().isPresent()
+                                ? "ZooKeeper is unreachable"
+                                : "the cluster has no controller");
+                return false;
+            }
+            if (!remaining.map(this::anyMayMove).orElseGet(this::sharesPartitions)) {
+                warnOfNoSuccessor();
+                return false;
+            }
+            leftMs = backOffMs - (time.hiResClockMs() - sinceMs);
+        } while (leftMs > 0 && pause(Math.min(leftMs, CHECK_MS)));
+        return true;
     }
 
     /**
-     * Waits for the response.
-     *
-     * @throws CancellationException if ZooKeeper stays unreachable
+     * Whether there is a controller that can write to ZooKeeper, or one is worth waiting for. A ZooKeeper server or the
+     * controller often stops at the same moment as a broker, as when their host shuts down.
      */
-    private ClientResponse awaitResponse(CompletableFuture<ClientResponse> response)
-            throws ExecutionException, InterruptedException {
-        while (mayReachZooKeeper()) {
-            try {
-                return response.get(CONNECTION_CHECK_MS, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                LOG.trace("Still waiting for the controlled shutdown response", e);
-            }
+    private boolean expectsController() {
+        View now = view.get();
+        if (now.hasController() && now.zooKeeperLostMs().isEmpty()) {
+            controllerSeenMs = time.hiResClockMs();
+            return true;
         }
-        response.cancel(false);
-        return response.get();
+        long wallMs = time.milliseconds();
+        long absentMs = Math.max(
+                time.hiResClockMs() - controllerSeenMs,
+                wallMs - now.zooKeeperLostMs().orElse(wallMs));
+        return absentMs < ELECTION_MS && sharesPartitions();
+    }
+
+    /** Whether this broker's stop concerns another replica. That is assumed until the broker has its metadata. */
+    private boolean sharesPartitions() {
+        MetadataSnapshot now = view.get().metadata();
+        return !now.isAlive(brokerId) || replicatedHere(now).anyMatch(partition -> hasOtherReplica(now, partition));
+    }
+
+    /** Kafka's controller also reports partitions as remaining whose other replicas are all offline. */
+    private boolean anyMayMove(List<TopicPartition> remaining) {
+        MetadataSnapshot now = view.get().metadata();
+        return remaining.stream()
+                .anyMatch(id -> now.partition(id)
+                        .map(partition -> hasOtherReplica(now, partition))
+                        .orElse(true));
+    }
+
+    /** Whether another replica is in the ISR, or is online and so may join it. */
+    private boolean hasOtherReplica(MetadataSnapshot now, PartitionMetadata partition) {
+        return partition.replicas().stream()
+                .filter(id -> id != brokerId)
+                .anyMatch(id -> partition.isr().contains(id)
+                        || (now.isAlive(id) && !partition.offlineReplicas().contains(id)));
+    }
+
+    private Stream<PartitionMetadata> replicatedHere(MetadataSnapshot now) {
+        return now.topics().stream()
+                .flatMap(TopicMetadata::partitions)
+                .filter(partition ->
+                        partition.replicas().size() > 1 && partition.replicas().contains(brokerId));
+    }
+
+    /** Regent's controller does not report the partitions that no other replica can take over. */
+    private void logCompletion() {
+        if (replicatedHere(view.get().metadata())
+                .anyMatch(partition -> partition.isr().equals(List.of(brokerId)))) {
+            warnOfNoSuccessor();
+        } else {
+            LOG.info("The controller has moved all leaders away");
+        }
+    }
+
+    private static void warnOfNoSuccessor() {
+        LOG.warn(
+                "Controlled shutdown did not move all leaders, because no other replica is left to take them over; shutting down anyway");
     }
 
     /** Returns false if the thread was interrupted. */

@@ -402,9 +402,7 @@ public final class BrokerAssembly {
             Member self, Configuration configuration, RequestServer server, Storage storage, Metrics sensors) {
         CertificateExpiry expiry = new CertificateExpiry(sensors, InstantSource.system());
         expiry.start(storage.scheduler(), self.cluster().connection().settings().security()::certificates);
-        findings.warningsFrom(() -> expiry.warnings(nameOf(self)).stream()
-                .map(HealthFinding.UNCLASSIFIED::of)
-                .toList());
+        findings.warningsFrom(() -> expiry.warnings(nameOf(self)));
         List<OutgoingSecurity> outgoing = Stream.concat(Stream.of(self.outgoing()), self.controlPlane().stream())
                 .toList();
         DynamicListeners listeners = new DynamicListeners(

@@ -1,5 +1,7 @@
 package io.regent.broker.security.tls;
 
+import javax.security.auth.x500.X500Principal;
+import com.google.common.collect.Comparators;
 import com.google.common.base.Throwables;
 import io.regent.broker.BrokerConfig;
 import io.regent.common.ExceptionText;
@@ -18,8 +20,14 @@ import org.apache.kafka.common.security.auth.SslEngineFactory;
 
 /** Reads the key stores and trust stores of a broker's listeners, and reports their problems. Thread-safe. */
 public final class CertificateChecks {
-    /** How long before a certificate's expiry the warnings begin. This leaves time for a manual renewal. */
-    public static final Duration WARNING_PERIOD = Duration.ofDays(30);
+    /** How long before a certificate's expiry the warnings begin at most. This leaves time for a manual renewal. */
+    private static final Duration WARNING_PERIOD = Duration.ofDays(30);
+
+    /** Tools usually renew a certificate before the last eighth of its lifetime, so no warning begins earlier. */
+    private static final int WARNING_SHARE_OF_LIFETIME = 8;
+
+    /** A trust store with more authorities than this is taken for a bundle of the public ones. */
+    private static final int MAX_PRIVATE_AUTHORITIES = 50;
 
     /**
      * @param fatal whether the problem prevents both Kafka and Regent from starting
@@ -181,9 +189,7 @@ public final class CertificateChecks {
 
     private List<String> expiring(SslEngineFactory engines) {
         return Stream.of(Store.values())
-                .flatMap(store -> certificates(store, engines).stream()
-                        .filter(each -> !now.isAfter(end(each))
-                                && now.plus(WARNING_PERIOD).isAfter(end(each)))
+                .flatMap(store -> toRenew(store, engines, now).stream().filter(each -> !now.isAfter(end(each)))
                         .map(each -> about(store, title(each) + " expires soon, at " + end(each) + "; renew it")))
                 .toList();
     }
@@ -217,6 +223,33 @@ public final class CertificateChecks {
                             + ", is not trusted by " + trustStore + ", so brokers cannot connect to each other: "
                             + ExceptionText.ofRootCause(e)));
         }
+    }
+
+    /** Whether a certificate has expired, or is so close to its expiry that it should have been renewed. */
+    public static boolean isRenewalOverdue(X509Certificate certificate, Instant now) {
+        Duration lifetime = Duration.between(certificate.getNotBefore().toInstant(), end(certificate));
+        Duration period = Comparators.min(WARNING_PERIOD, lifetime.dividedBy(WARNING_SHARE_OF_LIFETIME));
+        return now.plus(period).isAfter(end(certificate));
+    }
+
+    /** Returns the certificates of a store that an operator has to renew. */
+    static List<X509Certificate> toRenew(Store store, SslEngineFactory engines, Instant now) {
+        List<X509Certificate> needed = store == Store.KEYSTORE ? certificates(store, engines) : neededAuthorities(engines, now);
+        return needed.stream().filter(each -> isRenewalOverdue(each, now)).toList();
+    }
+
+    /**
+     * Trust stores often keep expired authorities beside the valid ones. In a public bundle, several unused authorities
+     * expire every year, so only the issuers of the listener's own certificates count there.
+     */
+    private static List<X509Certificate> neededAuthorities(SslEngineFactory engines, Instant now) {
+        List<X509Certificate> all = certificates(Store.TRUSTSTORE, engines);
+        List<X500Principal> issuers = certificates(Store.KEYSTORE, engines).stream().map(X509Certificate::getIssuerX500Principal).toList();
+        boolean allExpired = all.stream().allMatch(each -> now.isAfter(end(each)));
+        return all.stream()
+                .filter(each -> allExpired || !now.isAfter(end(each)))
+                .filter(each -> all.size() <= MAX_PRIVATE_AUTHORITIES || issuers.contains(each.getSubjectX500Principal()))
+                .toList();
     }
 
     static List<X509Certificate> certificates(Store store, SslEngineFactory engines) {

@@ -1,5 +1,6 @@
 package io.regent.broker.security.tls;
 
+import io.regent.common.HealthFinding;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -20,7 +21,7 @@ import org.apache.kafka.server.util.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows in a metric how many days each certificate in use is still valid, and warns in its last weeks. Thread-safe. */
+/** Shows in a metric how many days each certificate in use is still valid, and warns near its end. Thread-safe. */
 public final class CertificateExpiry {
     private static final long WARNING_INTERVAL_MS = Duration.ofDays(1).toMillis();
 
@@ -35,6 +36,9 @@ public final class CertificateExpiry {
     private static final String ZOOKEEPER_CLIENT = "zookeeper";
 
     private static final double MS_PER_DAY = Duration.ofDays(1).toMillis();
+
+    private static final HealthFinding.Kind EXPIRING = new HealthFinding.Kind("certificate-expiring", "a certificate in the {} of {} expires at {}; renew it and replace the file");
+    private static final HealthFinding.Kind EXPIRED = new HealthFinding.Kind("certificate-expired", "a certificate in the {} of {} expired at {}; renew it and replace the file");
 
     private final Metrics metrics;
     private final InstantSource clock;
@@ -124,33 +128,29 @@ public final class CertificateExpiry {
      * Returns a warning for each store with a certificate that expires soon or has expired. Unlike the log, it names no
      * file and no subject, since the clients of every listener can read it.
      */
-    public synchronized List<String> warnings(String node) {
-        List<String> warnings = new ArrayList<>();
-        warning(Store.KEYSTORE, ofZooKeeperClient, node + " for ZooKeeper").ifPresent(warnings::add);
+    public synchronized List<HealthFinding> warnings(String node) {
+        Instant now = clock.instant();
+        List<HealthFinding> warnings = new ArrayList<>();
+        warning(Store.KEYSTORE, toRenewForZooKeeper(), node + " for ZooKeeper").ifPresent(warnings::add);
         inUse.forEach((listener, context) -> {
             String owner = node + " for listener " + listener.name().value();
             for (Store store : Store.values()) {
-                warning(store, CertificateChecks.certificates(store, context.engines()), owner)
+                warning(store, CertificateChecks.toRenew(store, context.engines(), now), owner)
                         .ifPresent(warnings::add);
             }
         });
-        return warnings.stream().sorted().toList();
+        return warnings.stream().sorted(Comparator.comparing(HealthFinding::sentence)).toList();
     }
 
-    private Optional<String> warning(Store store, List<X509Certificate> certificates, String owner) {
-        Instant now = clock.instant();
-        List<Instant> ends = certificates.stream()
+    private synchronized List<X509Certificate> toRenewForZooKeeper() {
+        return ofZooKeeperClient.stream().filter(each -> CertificateChecks.isRenewalOverdue(each, clock.instant())).toList();
+    }
+
+    private Optional<HealthFinding> warning(Store store, List<X509Certificate> toRenew, String owner) {
+        return toRenew.stream()
                 .map(each -> each.getNotAfter().toInstant())
-                .toList();
-        // Trust stores often keep expired authorities beside the valid ones.
-        boolean ignoresExpired = store == Store.TRUSTSTORE && ends.stream().anyMatch(now::isBefore);
-        return ends.stream()
-                .filter(end -> !ignoresExpired || now.isBefore(end))
                 .min(Comparator.naturalOrder())
-                .filter(now.plus(CertificateChecks.WARNING_PERIOD)::isAfter)
-                .map(end -> "a certificate in the " + store.label() + " of " + owner
-                        + (now.isAfter(end) ? " expired at " : " expires at ") + end
-                        + "; renew it and replace the file");
+                .map(end -> (clock.instant().isAfter(end) ? EXPIRED : EXPIRING).of(store.label(), owner, end));
     }
 
     /** Logs each certificate in use that expires soon or is not valid. */
@@ -158,9 +158,7 @@ public final class CertificateExpiry {
         inUse.forEach((listener, context) -> new CertificateChecks(listener, clock.instant())
                 .ofDates(context.engines())
                 .forEach(finding -> LOG.warn("{}", finding.message())));
-        Instant soon = clock.instant().plus(CertificateChecks.WARNING_PERIOD);
-        ofZooKeeperClient.stream()
-                .filter(each -> each.getNotAfter().toInstant().isBefore(soon))
+        toRenewForZooKeeper()
                 .forEach(each -> LOG.warn(
                         "zookeeper.ssl.keystore.location: the certificate of {} is valid only until {}; renew it",
                         each.getSubjectX500Principal(),

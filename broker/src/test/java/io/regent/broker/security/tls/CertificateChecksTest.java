@@ -165,12 +165,12 @@ class CertificateChecksTest {
     }
 
     @Test
-    void theLastWeeksOfACertificateAreAWarning() {
+    void theLastDaysOfACertificateAreAWarning() {
         keys = TestCertificates.stores(
                 TestCertificates.identity(BROKER, LocalAuthority.LOOPBACK_NAMES, new Validity(-1, 41)));
         assertThat(findings()).isEmpty();
 
-        now = now.plus(Duration.ofDays(11));
+        now = now.plus(Duration.ofDays(35));
         assertFinding(false, keyStore(), "expires soon");
     }
 

@@ -1,5 +1,8 @@
 package io.regent.broker.security.tls;
 
+import io.regent.common.HealthFinding;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -55,24 +58,43 @@ class CertificateExpiryTest {
                 });
     }
 
-    @Test
-    void healthReportsWarnFromThirtyDaysBeforeAnExpiry() {
-        AtomicReference<Instant> now = new AtomicReference<>(Instant.now().minus(Duration.ofDays(21)));
+    @ParameterizedTest
+    @CsvSource({"1, 3", "90, 270", "365, 720"})
+    void theWarningBeginsAfterTheUsualTimeOfRenewal(int validDays, int warnedHours) {
+        AtomicReference<Instant> now = new AtomicReference<>(
+                Instant.now().plus(Duration.ofDays(validDays).minusHours(warnedHours + 2)));
         CertificateExpiry expiry = new CertificateExpiry(metrics, now::get);
-        ListenerStores stores = listener("CN=node", new LocalAuthority.Validity(-1, 11));
+        ListenerStores stores = listener("CN=node", new LocalAuthority.Validity(0, validDays));
         try (TlsContext tls = TlsContext.client(stores.values())) {
             expiry.watch(Map.of(stores, tls));
             assertThat(expiry.warnings("broker 1")).isEmpty();
 
-            now.set(now.get().plus(Duration.ofDays(2)));
-            assertThat(expiry.warnings("broker 1"))
-                    .singleElement()
+            now.set(now.get().plus(Duration.ofHours(4)));
+            assertThat(expiry.warnings("broker 1")).map(HealthFinding::sentence).singleElement()
                     .asString()
                     .contains("of broker 1 for listener SSL expires at", "renew it")
                     .doesNotContain("/");
 
             now.set(now.get().plus(Duration.ofDays(30)));
-            assertThat(expiry.warnings("broker 1")).singleElement().asString().contains("expired at");
+            assertThat(expiry.warnings("broker 1")).map(HealthFinding::sentence).singleElement().asString().contains("expired at");
+        }
+    }
+
+    @Test
+    void authoritiesThatExpireInAPublicBundleCauseNoWarning() {
+        AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+        CertificateExpiry expiry = new CertificateExpiry(metrics, now::get);
+        Map<String, String> keys = TestCertificates.broker();
+        keys.put("ssl.truststore.location", System.getProperty("java.home") + "/lib/security/cacerts");
+        keys.put("ssl.truststore.password", "changeit");
+        ListenerStores stores = listener(keys);
+        try (TlsContext tls = TlsContext.client(stores.values())) {
+            expiry.watch(Map.of(stores, tls));
+
+            for (int month = 0; month < 100; month++) {
+                now.set(now.get().plus(Duration.ofDays(30)));
+                assertThat(expiry.warnings("broker 1")).isEmpty();
+            }
         }
     }
 
@@ -105,8 +127,10 @@ class CertificateExpiryTest {
     }
 
     private static ListenerStores listener(String subject, LocalAuthority.Validity validity) {
-        Map<String, String> keys =
-                TestCertificates.stores(TestCertificates.identity(subject, LocalAuthority.LOOPBACK_NAMES, validity));
+        return listener(TestCertificates.stores(TestCertificates.identity(subject, LocalAuthority.LOOPBACK_NAMES, validity)));
+    }
+
+    private static ListenerStores listener(Map<String, String> keys) {
         // In TLS 1.2 a resumed session keeps its id.
         keys.putAll(Map.of(
                 "zookeeper.connect",

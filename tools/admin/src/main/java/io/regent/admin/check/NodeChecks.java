@@ -80,7 +80,7 @@ final class NodeChecks {
 
     static List<Finding> zooKeeperCertificates(ZkSecurity security, Instant now) {
         return security.certificates().stream()
-                .filter(each -> each.getNotAfter().toInstant().isBefore(now.plus(CertificateChecks.WARNING_PERIOD)))
+                .filter(each -> CertificateChecks.isRenewalOverdue(each, now))
                 .map(each -> Findings.ofKey(
                         "certificate-problem",
                         Level.WARNING,

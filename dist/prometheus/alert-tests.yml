@@ -73,17 +73,6 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'kafka_server_certificate_metrics_days_until_expiry{job="kafka",instance="host1"}', values: 30x19 29x20}
-    alert_rule_test:
-      - {alertname: RegentCertificateExpires, eval_time: 20m}
-      - alertname: RegentCertificateExpires
-        eval_time: 25m
-        exp_alerts:
-          - exp_labels: {job: kafka, instance: host1, severity: warning}
-            exp_annotations: {summary: "A certificate of host1 has less than 30 days left. Renew it, or remove it if it is unused."}
-
-  - interval: 1m
-    input_series:
       - {series: 'kafka_controller_kafkacontroller_activecontrollercount{job="kafka",instance="host1"}', values: 1x19 0x20}
       - {series: 'kafka_controller_kafkacontroller_activecontrollercount{job="kafka",instance="host2"}', values: 0x40}
     alert_rule_test:
@@ -186,17 +175,6 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'kafka_log_logmanager_unflushedbytes{job="kafka",instance="host1"}', values: 134217728x19 2147483648x20}
-    alert_rule_test:
-      - {alertname: RegentUnflushedBytes, eval_time: 20m}
-      - alertname: RegentUnflushedBytes
-        eval_time: 35m
-        exp_alerts:
-          - exp_labels: {job: kafka, instance: host1, severity: warning}
-            exp_annotations: {summary: "A start of host1 after a crash would check over 1 GiB. See whether its disks keep up."}
-
-  - interval: 1m
-    input_series:
       - {series: 'kafka_log_logmanager_stalledlogdirectorycount{job="kafka",instance="host1"}', values: 0x19 1x20}
     alert_rule_test:
       - {alertname: RegentLogDirectoryStalled, eval_time: 20m}
@@ -240,3 +218,70 @@ tests:
         exp_alerts:
           - exp_labels: {job: kafka, instance: host1, severity: warning}
             exp_annotations: {summary: "host1 uses most of its file descriptors. Stop clients that leak connections, or raise the limit."}
+
+  # A lasting finding hides no later one.
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_server_health_findingcount{job="kafka",instance="host1"}', values: 1x19 4x20}
+      - {series: 'regent_health_findings{job="kafka",instance="host1",code="mappings-high"}', values: 1x40}
+      - {series: 'regent_health_findings{job="kafka",instance="host1",code="disk-near-reserve"}', values: _x20 1x20}
+      - {series: 'regent_health_findings{job="kafka",instance="host1",code="heap-high"}', values: _x20 1x20}
+      - {series: 'regent_health_findings{job="kafka",instance="host1",code="certificate-expiring"}', values: _x20 1x20}
+    alert_rule_test:
+      - alertname: RegentHealthFindings
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {job: kafka, instance: host1, severity: warning, code: mappings-high}
+            exp_annotations: {summary: "host1 reports a problem or a warning. Run regent health to see what to do."}
+      - {alertname: RegentDiskSpace, eval_time: 20m}
+      - alertname: RegentDiskSpace
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {job: kafka, instance: host1, severity: warning, code: disk-near-reserve}
+            exp_annotations: {summary: "A disk of host1 is nearly full. Lower the retention, or enlarge the disk."}
+      - {alertname: RegentHeap, eval_time: 20m}
+      - alertname: RegentHeap
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {job: kafka, instance: host1, severity: warning, code: heap-high}
+            exp_annotations: {summary: "The heap of host1 is nearly full. Raise -Xmx, and restart the node."}
+      - {alertname: RegentCertificateExpires, eval_time: 20m}
+      - alertname: RegentCertificateExpires
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {job: kafka, instance: host1, severity: warning, code: certificate-expiring}
+            exp_annotations: {summary: "A certificate of host1 expires soon or has expired. Renew it, or remove it if it is unused."}
+
+  # One of two clusters is down.
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_server_health_findingcount{job="kafka",instance="host1"}', values: 0x19 stale}
+      - {series: 'kafka_server_health_findingcount{job="other",instance="host1"}', values: 0x40}
+    alert_rule_test:
+      - {alertname: RegentClusterDown, eval_time: 20m}
+      - alertname: RegentClusterDown
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {job: kafka, severity: critical}
+            exp_annotations: {summary: "No node of the cluster can be scraped. Start the nodes, or check the scrape job."}
+
+  # No node has ever responded.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="kafka",instance="host1"}', values: 0x20}
+    alert_rule_test:
+      - alertname: RegentClusterDown
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: "No node of the cluster can be scraped. Start the nodes, or check the scrape job."}
+
+  # A broker of Kafka is the controller, and the last invalid decision is over an hour old.
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_controller_kafkacontroller_activecontrollercount{job="kafka",instance="host1"}', values: 0x70}
+      - {series: 'kafka_controller_kafkacontroller_controlleriskafka{job="kafka",instance="host1"}', values: 1x70}
+      - {series: 'kafka_controller_kafkacontroller_invaliddecisioncount{job="kafka",instance="host1"}', values: 0 1x70}
+    alert_rule_test:
+      - {alertname: RegentNoSingleController, eval_time: 70m}
+      - {alertname: RegentInvalidDecisions, eval_time: 70m}

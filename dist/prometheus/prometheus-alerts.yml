@@ -3,12 +3,42 @@
 groups:
   - name: regent
     rules:
+      # This does not rely on "up", because service discovery drops the targets of pods that are gone.
+      - alert: RegentClusterDown
+        expr: count by (job) (last_over_time(kafka_server_health_findingcount[1d])) unless on (job) kafka_server_health_findingcount or on () absent(kafka_server_health_findingcount)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node of the cluster can be scraped. Start the nodes, or check the scrape job."
+
+      # Each code is an alert of its own, so that a lasting finding hides no other. Regent 1.0 exports only the total.
       - alert: RegentHealthFindings
-        expr: kafka_server_health_findingcount > 0
+        expr: regent_health_findings{code!~"disk-near-reserve|disk-short|heap-high|certificate-.+"} > 0 or (kafka_server_health_findingcount > 0 unless on (job, instance) regent_health_findings)
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} reports a problem or a warning. Run regent health to see what to do."
+
+      - alert: RegentDiskSpace
+        expr: regent_health_findings{code=~"disk-near-reserve|disk-short"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A disk of {{ $labels.instance }} is nearly full. Lower the retention, or enlarge the disk."
+
+      - alert: RegentHeap
+        expr: regent_health_findings{code=~"heap-high"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The heap of {{ $labels.instance }} is nearly full. Raise -Xmx, and restart the node."
+
+      - alert: RegentCertificateExpires
+        expr: regent_health_findings{code=~"certificate-.+"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires soon or has expired. Renew it, or remove it if it is unused."
 
       - alert: RegentLeaderlessPartitions
         expr: max by (job) (kafka_cluster_cluster_leaderlesspartitioncount > 0)
@@ -45,15 +75,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use ZooKeeper. Check its servers and the network."
 
-      - alert: RegentCertificateExpires
-        expr: kafka_server_certificate_metrics_days_until_expiry < 30
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "A certificate of {{ $labels.instance }} has less than 30 days left. Renew it, or remove it if it is unused."
-
+      # In a mixed cluster, the controller may be a broker of Kafka that this job does not scrape.
       - alert: RegentNoSingleController
-        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) != 1
+        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) > 1 or (sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) == 0 unless on (job) kafka_controller_kafkacontroller_controlleriskafka == 1)
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -74,7 +98,7 @@ groups:
           summary: "{{ $labels.instance }} cannot parse some znodes. Repair those that its log names."
 
       - alert: RegentInvalidDecisions
-        expr: kafka_controller_kafkacontroller_invaliddecisioncount > 0
+        expr: kafka_controller_kafkacontroller_invaliddecisioncount > 0 unless kafka_controller_kafkacontroller_invaliddecisioncount == kafka_controller_kafkacontroller_invaliddecisioncount offset 1h
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -114,13 +138,6 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A log directory of {{ $labels.instance }} has failed. Repair or replace the disk, and restart the broker."
-
-      - alert: RegentUnflushedBytes
-        expr: kafka_log_logmanager_unflushedbytes > 2 ^ 30
-        for: 15m
-        labels: {severity: warning}
-        annotations:
-          summary: "A start of {{ $labels.instance }} after a crash would check over 1 GiB. See whether its disks keep up."
 
       - alert: RegentLogDirectoryStalled
         expr: kafka_log_logmanager_stalledlogdirectorycount > 0

@@ -63,7 +63,7 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
                 ClusterReadings readings =
                         new ClusterReadings(broker, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
                 ClusterJson cluster = new ClusterJson(broker, readings);
-                BrokerMetricsText metrics = new BrokerMetricsText(broker.sensors(), readings);
+                BrokerMetricsText metrics = new BrokerMetricsText(broker.sensors(), readings, broker.health());
                 AllowedHosts hosts = AllowedHosts.of(address.getHostString(), broker.hosts());
                 pages.set(new Pages(broker, cluster, metrics, hosts, new BasicLogin(protection.users())));
                 shown.push("readings", readings);

@@ -21,7 +21,7 @@ class AlertRulesTest {
     private static final Path ROOT = Path.of("../..");
     private static final Path RULES = ROOT.resolve("dist/prometheus/prometheus-alerts.yml");
     private static final Path TESTS = RULES.resolveSibling("alert-tests.yml");
-    private static final String METRIC = "\\b([a-z]+_\\w+)";
+    private static final String METRIC = "\\b([a-z]+_\\w++)(?!\\()";
 
     static Set<String> metricsOfRules() throws IOException {
         return find(METRIC, String.join("\n", find("expr: (.*)", Files.readString(RULES))));
@@ -61,6 +61,7 @@ class AlertRulesTest {
     @Tag("thorough")
     void aScrapeRaisesOnlyTheAlertsOfItsFaults() throws Exception {
         String scrape = """
+                kafka_server_health_findingcount 0
                 kafka_cluster_cluster_leaderlesspartitioncount NaN
                 kafka_controller_controllerchannelmanager_unusablebrokercount{cause="tls"} %s
                 """;

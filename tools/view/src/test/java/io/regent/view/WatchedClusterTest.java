@@ -8,11 +8,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.broker.StartupException;
+import io.regent.local.LocalAuthority;
 import io.regent.local.LocalSecurity;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.znode.BrokerMarksZnode;
 import io.regent.testing.Browser;
 import io.regent.testing.Programs;
+import io.regent.testing.ShippedAlerts;
 import io.regent.testing.Tables;
 import io.regent.testing.TestPorts;
 import io.regent.zk.client.Curators;
@@ -125,12 +127,21 @@ class WatchedClusterTest {
         }
     }
 
-    /** A TLS listener and an authorizer have series of their own. */
+    /** A TLS listener and an authorizer have series of their own. The trust store has an expired entry, as many do. */
     private static void addSecurity(BrokerProcess broker) throws IOException {
         Map<String, String> settings =
                 new HashMap<>(LocalSecurity.create(directory.resolve("security"), List.of(), List.of("127.0.0.1"))
                         .brokerSettings());
         settings.keySet().removeIf(key -> !key.startsWith("ssl.") && !key.equals("authorizer.class.name"));
+        Path trusted = directory.resolve("trusted.pem");
+        Files.writeString(
+                trusted,
+                LocalAuthority.in(directory.resolve("clients"), "password")
+                        .issue("CN=expired", LocalAuthority.LOOPBACK_NAMES, new LocalAuthority.Validity(-10, 5))
+                        .chainPem());
+        settings.keySet().removeIf(key -> key.startsWith("ssl.truststore."));
+        settings.put("ssl.truststore.type", "PEM");
+        settings.put("ssl.truststore.location", trusted.toString());
         settings.put("super.users", "User:ANONYMOUS");
         settings.put("listeners", "PLAINTEXT://" + broker.address + ",SSL://127.0.0.1:" + TestPorts.next());
         broker.override(settings);
@@ -217,6 +228,19 @@ class WatchedClusterTest {
                 .untilAsserted(() -> assertThat(series())
                         .map(line -> line.substring(0, line.indexOf(' ')))
                         .containsAll(AlertRulesTest.metricsOfRules()));
+    }
+
+    /** The logs of this cluster are small, so the unflushed bytes are replaced by those of 150 logs of 8 MB. */
+    @Test
+    void aHealthyClusterRaisesNoAlert() {
+        Programs.require("promtool");
+        Awaitility.await().atMost(SOON).pollInterval(Duration.ofSeconds(3)).untilAsserted(() -> {
+            List<String> scrapes = new ArrayList<>();
+            for (BrokerProcess broker : BROKER_PROCESSES) {
+                scrapes.add(broker.get("metrics").body().replaceAll("(?m)^(\\w+_unflushedbytes) .*", "$1 1.2E9"));
+            }
+            assertThat(ShippedAlerts.firingOn(scrapes)).isEmpty();
+        });
     }
 
     @Test
@@ -386,7 +410,9 @@ class WatchedClusterTest {
                     .untilAsserted(() -> assertThat(
                                     cluster(first).at("/health/problems").toString())
                             .contains("broker 1 cannot reach ZooKeeper", "broker 3 cannot reach ZooKeeper"));
-            assertThat(first.get("metrics").body()).containsPattern("kafka_server_health_findingcount [1-9]");
+            assertThat(first.get("metrics").body())
+                    .containsPattern("kafka_server_health_findingcount [1-9]")
+                    .containsPattern("regent_health_findings\\{code=\"zookeeper-.*} 1");
             for (String probe : List.of("livez", "healthz", "readyz")) {
                 assertThat(first.get(probe).statusCode()).as(probe).isEqualTo(200);
             }

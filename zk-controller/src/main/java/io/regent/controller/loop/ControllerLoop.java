@@ -230,7 +230,7 @@ public final class ControllerLoop {
         this.fitness = new NodeFitness(settings, ports.link(), phase, peers, reachability, surveys);
         this.candidate =
                 new Candidate(settings, ports, phase, peers, silentNodes, cuts, timeline, clock, reachability, fitness);
-        metrics.observe(this::status, inbox::size);
+        metrics.observe(this::status, inbox::size, replaceability::isControllerKafka);
     }
 
     /**

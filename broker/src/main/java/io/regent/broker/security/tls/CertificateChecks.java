@@ -1,8 +1,7 @@
 package io.regent.broker.security.tls;
 
-import javax.security.auth.x500.X500Principal;
-import com.google.common.collect.Comparators;
 import com.google.common.base.Throwables;
+import com.google.common.collect.Comparators;
 import io.regent.broker.BrokerConfig;
 import io.regent.common.ExceptionText;
 import java.security.GeneralSecurityException;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import javax.security.auth.x500.X500Principal;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 
@@ -189,7 +189,8 @@ public final class CertificateChecks {
 
     private List<String> expiring(SslEngineFactory engines) {
         return Stream.of(Store.values())
-                .flatMap(store -> toRenew(store, engines, now).stream().filter(each -> !now.isAfter(end(each)))
+                .flatMap(store -> toRenew(store, engines, now).stream()
+                        .filter(each -> !now.isAfter(end(each)))
                         .map(each -> about(store, title(each) + " expires soon, at " + end(each) + "; renew it")))
                 .toList();
     }
@@ -234,7 +235,8 @@ public final class CertificateChecks {
 
     /** Returns the certificates of a store that an operator has to renew. */
     static List<X509Certificate> toRenew(Store store, SslEngineFactory engines, Instant now) {
-        List<X509Certificate> needed = store == Store.KEYSTORE ? certificates(store, engines) : neededAuthorities(engines, now);
+        List<X509Certificate> needed =
+                store == Store.KEYSTORE ? certificates(store, engines) : neededAuthorities(engines, now);
         return needed.stream().filter(each -> isRenewalOverdue(each, now)).toList();
     }
 
@@ -244,11 +246,14 @@ public final class CertificateChecks {
      */
     private static List<X509Certificate> neededAuthorities(SslEngineFactory engines, Instant now) {
         List<X509Certificate> all = certificates(Store.TRUSTSTORE, engines);
-        List<X500Principal> issuers = certificates(Store.KEYSTORE, engines).stream().map(X509Certificate::getIssuerX500Principal).toList();
+        List<X500Principal> issuers = certificates(Store.KEYSTORE, engines).stream()
+                .map(X509Certificate::getIssuerX500Principal)
+                .toList();
         boolean allExpired = all.stream().allMatch(each -> now.isAfter(end(each)));
         return all.stream()
                 .filter(each -> allExpired || !now.isAfter(end(each)))
-                .filter(each -> all.size() <= MAX_PRIVATE_AUTHORITIES || issuers.contains(each.getSubjectX500Principal()))
+                .filter(each ->
+                        all.size() <= MAX_PRIVATE_AUTHORITIES || issuers.contains(each.getSubjectX500Principal()))
                 .toList();
     }
 

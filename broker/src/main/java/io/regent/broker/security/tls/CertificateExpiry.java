@@ -1,7 +1,7 @@
 package io.regent.broker.security.tls;
 
-import io.regent.common.HealthFinding;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.regent.common.HealthFinding;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,8 +37,10 @@ public final class CertificateExpiry {
 
     private static final double MS_PER_DAY = Duration.ofDays(1).toMillis();
 
-    private static final HealthFinding.Kind EXPIRING = new HealthFinding.Kind("certificate-expiring", "a certificate in the {} of {} expires at {}; renew it and replace the file");
-    private static final HealthFinding.Kind EXPIRED = new HealthFinding.Kind("certificate-expired", "a certificate in the {} of {} expired at {}; renew it and replace the file");
+    private static final HealthFinding.Kind EXPIRING = new HealthFinding.Kind(
+            "certificate-expiring", "a certificate in the {} of {} expires at {}; renew it and replace the file");
+    private static final HealthFinding.Kind EXPIRED = new HealthFinding.Kind(
+            "certificate-expired", "a certificate in the {} of {} expired at {}; renew it and replace the file");
 
     private final Metrics metrics;
     private final InstantSource clock;
@@ -139,11 +141,15 @@ public final class CertificateExpiry {
                         .ifPresent(warnings::add);
             }
         });
-        return warnings.stream().sorted(Comparator.comparing(HealthFinding::sentence)).toList();
+        return warnings.stream()
+                .sorted(Comparator.comparing(HealthFinding::sentence))
+                .toList();
     }
 
     private synchronized List<X509Certificate> toRenewForZooKeeper() {
-        return ofZooKeeperClient.stream().filter(each -> CertificateChecks.isRenewalOverdue(each, clock.instant())).toList();
+        return ofZooKeeperClient.stream()
+                .filter(each -> CertificateChecks.isRenewalOverdue(each, clock.instant()))
+                .toList();
     }
 
     private Optional<HealthFinding> warning(Store store, List<X509Certificate> toRenew, String owner) {

@@ -1,14 +1,12 @@
 package io.regent.broker.security.tls;
 
-import io.regent.common.HealthFinding;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.network.LogLines;
 import io.regent.broker.security.TestCertificates;
+import io.regent.common.HealthFinding;
 import io.regent.local.LocalAuthority;
 import io.regent.zk.client.ZkSecurity;
 import java.nio.ByteBuffer;
@@ -28,6 +26,8 @@ import org.apache.kafka.server.util.KafkaScheduler;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CertificateExpiryTest {
     @AutoClose
@@ -70,13 +70,19 @@ class CertificateExpiryTest {
             assertThat(expiry.warnings("broker 1")).isEmpty();
 
             now.set(now.get().plus(Duration.ofHours(4)));
-            assertThat(expiry.warnings("broker 1")).map(HealthFinding::sentence).singleElement()
+            assertThat(expiry.warnings("broker 1"))
+                    .map(HealthFinding::sentence)
+                    .singleElement()
                     .asString()
                     .contains("of broker 1 for listener SSL expires at", "renew it")
                     .doesNotContain("/");
 
             now.set(now.get().plus(Duration.ofDays(30)));
-            assertThat(expiry.warnings("broker 1")).map(HealthFinding::sentence).singleElement().asString().contains("expired at");
+            assertThat(expiry.warnings("broker 1"))
+                    .map(HealthFinding::sentence)
+                    .singleElement()
+                    .asString()
+                    .contains("expired at");
         }
     }
 
@@ -127,7 +133,8 @@ class CertificateExpiryTest {
     }
 
     private static ListenerStores listener(String subject, LocalAuthority.Validity validity) {
-        return listener(TestCertificates.stores(TestCertificates.identity(subject, LocalAuthority.LOOPBACK_NAMES, validity)));
+        return listener(
+                TestCertificates.stores(TestCertificates.identity(subject, LocalAuthority.LOOPBACK_NAMES, validity)));
     }
 
     private static ListenerStores listener(Map<String, String> keys) {

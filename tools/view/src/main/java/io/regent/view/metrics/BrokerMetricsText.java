@@ -1,7 +1,13 @@
 package io.regent.view.metrics;
 
 import io.regent.admin.reading.ClusterReadings;
+import io.regent.broker.api.routing.HealthReport;
+import io.regent.view.metrics.Exposition.MetricType;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
@@ -9,11 +15,16 @@ import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 public final class BrokerMetricsText {
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
+    /** These findings concern resources, so their series always exist and can be put on a dashboard. */
+    private static final List<String> PERMANENT_CODES = List.of("disk-near-reserve", "disk-short", "heap-high");
+
     private final YammerMetrics yammer = new YammerMetrics(KafkaYammerMetrics.defaultRegistry());
     private final SensorMetrics sensors;
     private final ClusterReadings readings;
+    private final Supplier<HealthReport> health;
 
-    public BrokerMetricsText(Metrics sensors, ClusterReadings readings) {
+    public BrokerMetricsText(Metrics sensors, ClusterReadings readings, Supplier<HealthReport> health) {
+        this.health = health;
         this.readings = readings;
         this.sensors = new SensorMetrics(sensors);
     }
@@ -25,6 +36,19 @@ public final class BrokerMetricsText {
         sensors.addTo(all);
         JvmMetrics.addTo(all);
         GroupLagMetrics.addTo(all, readings.ownGroups());
+        addFindings(all);
         all.writeTo(out);
+    }
+
+    private void addFindings(Exposition all) {
+        Map<String, Integer> counts = new TreeMap<>();
+        PERMANENT_CODES.forEach(code -> counts.put(code, 0));
+        health.get().findings().forEach(finding -> counts.merge(finding.code(), 1, Integer::sum));
+        counts.forEach((code, count) -> all.add(
+                "regent_health_findings",
+                MetricType.GAUGE,
+                "Problems and warnings of this node",
+                Exposition.labels(Map.of("code", code)),
+                count));
     }
 }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /**
  * Derives this node's {@link Replaceability} from what the loop has read, and passes each change to a listener. Used by
- * the loop only.
+ * the loop only, except for {@link #isControllerKafka}.
  */
 public final class ReplaceabilityReporter {
 
@@ -18,7 +18,7 @@ public final class ReplaceabilityReporter {
     private final SilentNodes silentNodes;
 
     private Consumer<Replaceability> listener = replaceability -> {};
-    private Replaceability last = Replaceability.UNKNOWN;
+    private volatile Replaceability last = Replaceability.UNKNOWN;
     private int controllerId = Replaceability.NO_CONTROLLER;
 
     public ReplaceabilityReporter(int nodeId, Peers peers, SilentNodes silentNodes) {
@@ -45,6 +45,11 @@ public final class ReplaceabilityReporter {
             last = now;
             listener.accept(now);
         }
+    }
+
+    /** Whether a broker of Apache Kafka holds {@code /controller}. Any thread may call it. */
+    public boolean isControllerKafka() {
+        return last.controller() == ControllerKind.KAFKA;
     }
 
     private ControllerKind controllerKind() {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
@@ -78,9 +79,10 @@ public final class ControllerMetrics implements AutoCloseable {
     }
 
     /** Registers the gauges for this loop. */
-    public void observe(Supplier<LoopStatus> status, Supplier<Integer> inboxSize) {
+    public void observe(Supplier<LoopStatus> status, Supplier<Integer> inboxSize, BooleanSupplier isControllerKafka) {
         ImageCounts.Cache counts = new ImageCounts.Cache();
         gauge("ActiveControllerCount", () -> status.get().active() ? 1 : 0);
+        gauge("ControllerIsKafka", () -> isControllerKafka.getAsBoolean() ? 1 : 0);
         gauge("ControllerState", () -> state);
         gauge("InvalidDecisionCount", this::invalidDecisions);
         gauge("FitnessErrorCount", () -> (int) status.get().findings().stream()

@@ -49,7 +49,7 @@ public final class Run implements AutoCloseable {
         this.journal = journal;
         this.admin = Admin.create(cluster.clientSettings(Map.of("metadata.max.age.ms", "1000")));
         this.topics = new TopicAdmin(admin, cluster, setup, journal);
-        this.states = new StoredStates(cluster);
+        this.states = new StoredStates(cluster::zooKeeper);
         this.offsets = new GroupOffsets(cluster, setup, journal);
         this.keys = new DeletedKeys(admin, cluster, journal);
     }

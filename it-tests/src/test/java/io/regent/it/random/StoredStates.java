@@ -8,17 +8,18 @@ import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.PartitionStateZnode;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 
 /** Reads leaders and ISRs from ZooKeeper, since the metadata of a broker may be stale. Any thread. */
 final class StoredStates implements AutoCloseable {
-    private final Cluster cluster;
+    private final Supplier<ZooKeeperView> zooKeeper;
     private ZooKeeperView view;
 
-    StoredStates(Cluster cluster) {
-        this.cluster = cluster;
+    StoredStates(Supplier<ZooKeeperView> zooKeeper) {
+        this.zooKeeper = zooKeeper;
     }
 
     /** Returns nothing if the partition has no state, or if ZooKeeper does not respond. */
@@ -26,7 +27,7 @@ final class StoredStates implements AutoCloseable {
         PartitionId id = new PartitionId(partition.topic(), partition.partition());
         try {
             if (view == null) {
-                view = cluster.zooKeeper();
+                view = zooKeeper.get();
             }
             Stat stat = new Stat();
             byte[] data = view.client().getData(PartitionStateZnode.path(id), false, stat);

@@ -148,7 +148,7 @@ record TopicAdmin(Admin admin, Cluster cluster, Setup setup, Journal journal) {
     }
 
     /** @param repeated the error which says that an earlier attempt took effect */
-    private static Optional<String> failureOf(Future<?> request, Class<?> repeated) throws InterruptedException {
+    static Optional<String> failureOf(Future<?> request, Class<?> repeated) throws InterruptedException {
         try {
             request.get();
             return Optional.empty();

@@ -1,6 +1,7 @@
 /**
- * The randomized test of real brokers. Its model: an offset that was acknowledged with {@code acks=all}, or shown to
- * any reader, is committed and has one record forever; and a valid send succeeds in the end.
+ * The randomized tests of real brokers. {@code RandomizedIT} asks whether records survive. Its model: an offset that
+ * was acknowledged with {@code acks=all}, or shown to any reader, is committed and has one record forever; and a valid
+ * send succeeds in the end.
  *
  * <p>{@code Setup} draws the settings and {@code Rounds} the faults. Both depend only on the seed. A {@code Run}
  * applies the faults while the clients of its {@code Traffic} report to a {@code Ledger}, which holds the model. The
@@ -9,7 +10,11 @@
  * <p>{@code BadMachines} adds wrong clocks, power cuts and long absences. Their damage can stay hidden on a follower,
  * so at the end each replica leads in turn, and all must give the same {@code Answers}.
  *
+ * <p>{@code AvailabilityIT} asks whether the cluster works. {@code BadLuck} draws events that lead from one
+ * {@code Situation} to the next, and an {@code UnluckyCluster} applies them. The situation is the model: it says which
+ * partitions must work. An {@code Inspection} tries them after each event, and collects all {@code Violations}.
+ *
  * <p>No check depends on speed. Clients retry without a limit, and an operator's request may fail or take effect late.
- * Progress is required only while no fault is active, within minutes.
+ * Progress is required within minutes, and by {@code RandomizedIT} only while no fault is active.
  */
 package io.regent.it.random;

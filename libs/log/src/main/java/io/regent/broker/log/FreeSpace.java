@@ -33,14 +33,15 @@ public final class FreeSpace {
     /** A smaller change is worth neither an audit nor a truncation. */
     static final int MIN_BYTES = 128 << 10;
 
-    private record Audit(long reportedBytes, long freeBytes, long writtenBytes) {}
+/** @param capacityBytes how much the logs on this disk can hold altogether */
+    private record Audit(long reportedBytes, long freeBytes, long writtenBytes, long capacityBytes) {}
 
     private final File dir;
     private final LongAdder written = new LongAdder();
     private final AtomicBoolean auditing = new AtomicBoolean();
     private volatile Optional<FileStore> disk = Optional.empty();
     private volatile Runnable auditLater = () -> {};
-    private volatile Audit audit = new Audit(0, 0, 0);
+    private volatile Audit audit = new Audit(0, 0, 0, 0);
     private volatile long reportedBytes = Long.MAX_VALUE;
 
     FreeSpace(File dir) {
@@ -87,7 +88,7 @@ public final class FreeSpace {
 
     /** Trusts the reported space until the next audit. It is exact when a write has just failed for lack of space. */
     public void forget() {
-        audit = new Audit(0, dir.getUsableSpace(), written.sum());
+        audit = new Audit(0, dir.getUsableSpace(), written.sum(), 0);
     }
 
     private String type() {
@@ -98,17 +99,18 @@ public final class FreeSpace {
         try {
             var logs = all.stream()
                     .filter(log -> log.space().freeSpace().disk.equals(disk)
-                            && log.store().isReadable());
+                            && log.store().isReadable()).toList();
+long logBytes = logs.stream().mapToLong(PartitionLog::sizeInBytes).sum();
             long writtenBefore = written.sum();
             long before = dir.getUsableSpace();
-            long released = 0;
+            // A higher reading cannot lead to a warning before the next audit.
+boolean isLow = before < Math.max(dir.getTotalSpace() / 5.0, 4.0 * space.last().reserveBytes());
+long released = 0;
             if (type().equals("btrfs")) {
                 logs.forEach(PartitionLog::flush);
-            } else if (before
-                    < Math.max(dir.getTotalSpace() / 5.0, 4.0 * space.last().reserveBytes())) {
-                // A higher reading cannot lead to a warning before the next audit.
-                released =
-                        logs.mapToLong(log -> log.maintenance().releaseBlocks()).sum();
+            } else if (isLow) {
+released =
+                        logs.stream().mapToLong(log -> log.maintenance().releaseBlocks()).sum();
             }
             // The lock keeps the result out of the reading that follows a failed write.
             synchronized (space) {
@@ -116,11 +118,9 @@ public final class FreeSpace {
                 // the
                 // former figure stands until an audit releases too little to explain the difference.
                 long after = dir.getUsableSpace();
-                long expected = audit.freeBytes() - (writtenBefore - audit.writtenBytes());
-                audit = new Audit(
-                        before,
-                        Math.clamp(Math.max(expected, before + released), after, after + 4 * released),
-                        writtenBefore);
+                long most = type().equals("xfs") ? Math.max(before, after) + 4 * released : after;
+long free = Math.clamp(audit.capacityBytes() - logBytes, after, most);
+audit = new Audit(before, free, writtenBefore, Math.max(free + logBytes, isLow ? 0 : audit.capacityBytes()));
             }
         } finally {
             auditing.set(false);

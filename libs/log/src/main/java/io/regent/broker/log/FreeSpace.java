@@ -33,7 +33,7 @@ public final class FreeSpace {
     /** A smaller change is worth neither an audit nor a truncation. */
     static final int MIN_BYTES = 128 << 10;
 
-/** @param capacityBytes how much the logs on this disk can hold altogether */
+    /** @param capacityBytes how much the logs on this disk can hold altogether */
     private record Audit(long reportedBytes, long freeBytes, long writtenBytes, long capacityBytes) {}
 
     private final File dir;
@@ -99,18 +99,21 @@ public final class FreeSpace {
         try {
             var logs = all.stream()
                     .filter(log -> log.space().freeSpace().disk.equals(disk)
-                            && log.store().isReadable()).toList();
-long logBytes = logs.stream().mapToLong(PartitionLog::sizeInBytes).sum();
+                            && log.store().isReadable())
+                    .toList();
+            long logBytes = logs.stream().mapToLong(PartitionLog::sizeInBytes).sum();
             long writtenBefore = written.sum();
             long before = dir.getUsableSpace();
             // A higher reading cannot lead to a warning before the next audit.
-boolean isLow = before < Math.max(dir.getTotalSpace() / 5.0, 4.0 * space.last().reserveBytes());
-long released = 0;
+            boolean isLow = before
+                    < Math.max(dir.getTotalSpace() / 5.0, 4.0 * space.last().reserveBytes());
+            long released = 0;
             if (type().equals("btrfs")) {
                 logs.forEach(PartitionLog::flush);
             } else if (isLow) {
-released =
-                        logs.stream().mapToLong(log -> log.maintenance().releaseBlocks()).sum();
+                released = logs.stream()
+                        .mapToLong(log -> log.maintenance().releaseBlocks())
+                        .sum();
             }
             // The lock keeps the result out of the reading that follows a failed write.
             synchronized (space) {
@@ -119,8 +122,9 @@ released =
                 // former figure stands until an audit releases too little to explain the difference.
                 long after = dir.getUsableSpace();
                 long most = type().equals("xfs") ? Math.max(before, after) + 4 * released : after;
-long free = Math.clamp(audit.capacityBytes() - logBytes, after, most);
-audit = new Audit(before, free, writtenBefore, Math.max(free + logBytes, isLow ? 0 : audit.capacityBytes()));
+                long free = Math.clamp(audit.capacityBytes() - logBytes, after, most);
+                audit = new Audit(
+                        before, free, writtenBefore, Math.max(free + logBytes, isLow ? 0 : audit.capacityBytes()));
             }
         } finally {
             auditing.set(false);

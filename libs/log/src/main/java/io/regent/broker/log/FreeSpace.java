@@ -33,6 +33,13 @@ public final class FreeSpace {
     /** A smaller change is worth neither an audit nor a truncation. */
     static final int MIN_BYTES = 128 << 10;
 
+    // A reading above both this share of the disk and this many reserves causes no warning before the next audit.
+    private static final double LOW_SHARE = 0.2;
+    private static final double LOW_RESERVES = 4;
+
+    /** Concurrent appends hide some released blocks from the count, so up to this multiple of it is plausible. */
+    private static final int RELEASE_UNDERCOUNT = 4;
+
     /** @param capacityBytes how much the logs on this disk can hold altogether */
     private record Audit(long reportedBytes, long freeBytes, long writtenBytes, long capacityBytes) {}
 
@@ -104,31 +111,35 @@ public final class FreeSpace {
             long logBytes = logs.stream().mapToLong(PartitionLog::sizeInBytes).sum();
             long writtenBefore = written.sum();
             long before = dir.getUsableSpace();
-            // A higher reading cannot lead to a warning before the next audit.
-            boolean isLow = before
-                    < Math.max(dir.getTotalSpace() / 5.0, 4.0 * space.last().reserveBytes());
-            long released = 0;
+            boolean isLow = before < Math.max(LOW_SHARE * dir.getTotalSpace(), LOW_RESERVES * space.last().reserveBytes());
             if (type().equals("btrfs")) {
                 logs.forEach(PartitionLog::flush);
-            } else if (isLow) {
-                released = logs.stream()
-                        .mapToLong(log -> log.maintenance().releaseBlocks())
-                        .sum();
             }
+            boolean isXfs = type().equals("xfs");
+            long released = isXfs && isLow ? releaseBlocks(logs) : 0;
             // The lock keeps the result out of the reading that follows a failed write.
             synchronized (space) {
-                // Appends may have set the released blocks aside again, and have hidden some of them from the count. So
-                // the
-                // former figure stands until an audit releases too little to explain the difference.
                 long after = dir.getUsableSpace();
-                long most = type().equals("xfs") ? Math.max(before, after) + 4 * released : after;
-                long free = Math.clamp(audit.capacityBytes() - logBytes, after, most);
-                audit = new Audit(
-                        before, free, writtenBefore, Math.max(free + logBytes, isLow ? 0 : audit.capacityBytes()));
+                long free = isXfs ? freeOnXfs(audit.capacityBytes() - logBytes, before, released, after) : after;
+                // An audit that has not released the blocks cannot tell that the capacity has shrunk.
+                long capacity = Math.max(free + logBytes, isLow ? 0 : audit.capacityBytes());
+                audit = new Audit(before, free, writtenBefore, capacity);
             }
         } finally {
             auditing.set(false);
         }
         space.measure();
+    }
+
+    private static long releaseBlocks(Collection<PartitionLog> logs) {
+        return logs.stream().mapToLong(log -> log.maintenance().releaseBlocks()).sum();
+    }
+
+    /**
+     * Appends set released blocks aside again at once, so neither the readings around a release nor its count are
+     * exact. The space that the growth of the logs predicts therefore stands, unless they contradict it.
+     */
+    static long freeOnXfs(long predicted, long before, long released, long after) {
+        return Math.clamp(predicted, after, Math.max(before, after) + RELEASE_UNDERCOUNT * released);
     }
 }

@@ -111,7 +111,10 @@ public final class FreeSpace {
             long logBytes = logs.stream().mapToLong(PartitionLog::sizeInBytes).sum();
             long writtenBefore = written.sum();
             long before = dir.getUsableSpace();
-            boolean isLow = before < Math.max(LOW_SHARE * dir.getTotalSpace(), LOW_RESERVES * space.last().reserveBytes());
+            boolean isLow = before
+                    < Math.max(
+                            LOW_SHARE * dir.getTotalSpace(),
+                            LOW_RESERVES * space.last().reserveBytes());
             if (type().equals("btrfs")) {
                 logs.forEach(PartitionLog::flush);
             }

@@ -16,6 +16,8 @@ class FreeSpaceTest {
     })
     void theGrowthOfTheLogsGivesTheFreeSpaceOnXfsUnlessAnAuditContradictsIt(
             String situation, long predicted, long before, long released, long after, long free) {
-        assertThat(FreeSpace.freeOnXfs(predicted, before, released, after)).as(situation).isEqualTo(free);
+        assertThat(FreeSpace.freeOnXfs(predicted, before, released, after))
+                .as(situation)
+                .isEqualTo(free);
     }
 }

@@ -1,6 +1,7 @@
 package io.regent.broker.log.cleaner;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.SpaceLevel;
 import io.regent.metadata.znode.ClusterIdZnode;
 import java.io.IOException;
 import java.util.Collection;
@@ -90,8 +91,11 @@ record CleaningCandidate(
                 && log.tombstones().heldFrom() < Math.min(limit, firstDirty);
     }
 
-    /** Whether the log is due for a pass by min.cleanable.dirty.ratio or max.compaction.lag.ms. */
+    /** Whether the log is due for a pass by min.cleanable.dirty.ratio, max.compaction.lag.ms or a shortage of space. */
     boolean isDue() {
-        return dirtyBytes > 0 && (overdueMs > 0 || dirtyRatio() > log.config().minCleanableRatio);
+        double minRatio = log.config().minCleanableRatio;
+        // A log that refuses producers would never reach its ratio. A ratio of 1 suspends compaction, as in a restore.
+        boolean needsSpace = minRatio < 1 && log.space().is(SpaceLevel.SHORT);
+        return dirtyBytes > 0 && (overdueMs > 0 || dirtyRatio() > minRatio || needsSpace);
     }
 }

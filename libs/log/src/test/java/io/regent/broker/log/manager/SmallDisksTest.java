@@ -117,6 +117,29 @@ class SmallDisksTest {
         assertThat(warnings()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.5,false", "1,true"})
+    void onlyAShortageOverridesTheDirtyRatioAndNeverARatioOfOne(String ratio, boolean staysShort) throws Exception {
+        compactedLog(1_000_000);
+        logs.topicConfig.put("min.cleanable.dirty.ratio", ratio);
+        PartitionLog log = log(1);
+        for (int key = 0; key < 120; key++) {
+            write(log, "key-" + key, VALUE);
+        }
+        clean();
+        for (int i = 0; i < 10; i++) {
+            write(log, "hot", VALUE);
+        }
+        assertThat(logs.manager.cleaner().cleanDue()).isFalse();
+        fillToTheReserve(log);
+
+        clean();
+
+        assertThat(log.space().is(SpaceLevel.SHORT)).isEqualTo(staysShort);
+        assertThat(keys(log)).filteredOn(key -> key.startsWith("key-")).hasSize(120);
+        assertThat(logs.manager.cleaner().cleanDue()).isFalse();
+    }
+
     private PartitionLog compactedLog(int segmentBytes) throws Exception {
         start(5 * MB, "size=50m", "tmpfs");
         logs.topicConfig.put("cleanup.policy", "compact");

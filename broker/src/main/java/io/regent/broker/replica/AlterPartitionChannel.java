@@ -22,11 +22,7 @@ public interface AlterPartitionChannel {
             int leaderEpoch,
             int partitionEpoch,
             List<Member> isr,
-            Set<Integer> successors) {
-        public Proposal(TopicIdPartition partition, int leaderEpoch, int partitionEpoch, List<Member> isr) {
-            this(partition, leaderEpoch, partitionEpoch, isr, Set.of());
-        }
-    }
+            Set<Integer> successors) {}
 
     /** @param brokerEpoch the czxid of the broker's registration; -1 when not known */
     record Member(int brokerId, long brokerEpoch) {}

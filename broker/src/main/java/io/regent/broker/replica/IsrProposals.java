@@ -108,11 +108,11 @@ final class IsrProposals {
     /** Removes the followers that have stopped copying, and resigns if this leader's own disk is short of space. */
     void relieveShortage(LeaderState leader) {
         maybeShrink(leader, "are short of disk space", leader::stoppedShortMembers);
-        Set<Integer> successors = leader.successors();
-        if (!successors.isEmpty() && leader.mayResign()) {
-            underWriteLock(() -> leader.mayResign()
-                            ? Optional.of(prepare(leader, leader.resign(), successors))
-                            : Optional.<Sent>empty())
+        if (leader.mayResign() && !leader.successors().isEmpty()) {
+            // An append may be under way, so only the lock shows which members have all records.
+            underWriteLock(() -> Optional.of(leader.successors())
+                            .filter(successors -> leader.mayResign() && !successors.isEmpty())
+                            .map(successors -> prepare(leader, leader.resign(), successors)))
                     .ifPresent(this::send);
         }
     }

@@ -24,7 +24,6 @@ public record PartitionContext(
         LongSupplier brokerEpoch,
         Fence fence,
         Supplier<UnreliablePeers> unreliablePeers,
-
         DelayedOperations operations,
         ReplicaMetrics metrics,
         TopicTraffic traffic,

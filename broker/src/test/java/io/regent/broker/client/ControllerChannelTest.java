@@ -93,7 +93,8 @@ class ControllerChannelTest {
                 new TopicIdPartition(ORDERS, new TopicPartition("orders", partition)),
                 4,
                 9,
-                List.of(isr).stream().map(id -> new Member(id, -1)).toList());
+                List.of(isr).stream().map(id -> new Member(id, -1)).toList(),
+                Set.of());
     }
 
     private static Confirmed get(CompletableFuture<Confirmed> answer) throws Exception {
@@ -325,7 +326,7 @@ class ControllerChannelTest {
         await().atMost(Duration.ofSeconds(20)).until(() -> arrived.size() == 1);
         Uuid successor = Uuid.randomUuid();
         unused = sender.alter(
-                new Proposal(new TopicIdPartition(successor, 0, "orders"), 0, 0, List.of(new Member(1, -1))));
+                new Proposal(new TopicIdPartition(successor, 0, "orders"), 0, 0, List.of(new Member(1, -1)), Set.of()));
         unused = sender.alter(proposal(1, 1));
 
         agree(arrived.getFirst());

@@ -1,11 +1,12 @@
 package io.regent.broker.cluster;
 
 import io.regent.metadata.znode.BrokerMarksZnode;
-import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.RegistrationTagZnode;
 import io.regent.zk.client.RetriedCall;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntPredicate;
@@ -15,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the marks "short of space" that Regent 1.0.0 has left for this broker and for unregistered ones. Only nodes
- * of that release obey them, and each of its brokers corrects its own mark while it runs.
+ * Removes the marks "short of space" that Regent 1.0.0 has left for this broker and for those that do not run Regent
+ * now. A running broker of that release corrects its own mark.
  */
 public final class OldShortageMarks {
     private static final Logger LOG = LoggerFactory.getLogger(OldShortageMarks.class);
@@ -28,15 +29,18 @@ public final class OldShortageMarks {
         if (due.getAndSet(false)) {
             var unused = RetriedCall.call(
                             session,
-                            handle -> handle.children(BrokerZnode.PARENT)
-                                    .thenCompose(registered -> remove(
-                                            handle, id -> id != brokerId && registered.contains(Integer.toString(id)))))
+                            handle -> handle.children(RegistrationTagZnode.PARENT)
+                                    .thenCompose(tags -> remove(handle, id -> id != brokerId && runsRegent(id, tags))))
                     .exceptionally(failure -> {
                         LOG.debug("Cannot remove old marks from {}; retrying", BrokerMarksZnode.PATH, failure);
                         due.set(true);
                         return List.of();
                     });
         }
+    }
+
+    private static boolean runsRegent(int brokerId, List<String> tags) {
+        return tags.stream().map(RegistrationTagZnode::brokerId).anyMatch(OptionalInt.of(brokerId)::equals);
     }
 
     private static CompletableFuture<List<OpResult>> remove(ZkHandle handle, IntPredicate keep) {

@@ -52,7 +52,13 @@ public final class BrokerMarksZnode {
                 tree.has("left_maintenance") ? tree.ids("left_maintenance") : new TreeSet<>());
     }
 
-    /** Filters the field that only Regent 1.0.0 uses. The result is empty if there is nothing to remove. */
+    /** A short broker of Regent 1.0.0 cannot resign, so the controller treats its mark like maintenance. */
+    public static BrokerMarks decodeForController(byte[] data) throws BadZnodeException {
+        Tree tree = Tree.read(PATH, data, FORMAT_VERSION);
+        return tree.has("short_of_space") ? decode(data).withMaintenance(tree.ids("short_of_space"), 0) : decode(data);
+    }
+
+    /** Filters the field that only Regent 1.0.0 sets. The result is empty if there is nothing to remove. */
     public static Optional<byte[]> retainShortages(byte[] data, IntPredicate keep) {
         try {
             Replicas marked = Replicas.of(Tree.read(PATH, data, FORMAT_VERSION).ids("short_of_space"));

@@ -51,7 +51,6 @@ enum LogRetention {
 
         @Override
         void prepare(SegmentStore store, Watermarks watermarks, TimeIndexChecks times) throws IOException {
-            times.noteAges();
             for (LogSegment segment : store.segments().values()) {
                 var next = store.segments().higherSegment(segment.baseOffset());
                 long end = next.map(LogSegment::baseOffset).orElseGet(store::endOffset);

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -66,6 +68,11 @@ public final class SegmentStore {
     private volatile TruncationPoints truncationPoints = TruncationPoints.NONE;
     private volatile RecentAppends recent = RecentAppends.NONE;
 
+    /** By the end offset of a segment, the elapsed time since which this process has had all records before it. */
+    private final NavigableMap<Long, Long> keptSinceMs = new ConcurrentSkipListMap<>();
+
+    private volatile long allKeptSinceMs;
+
     /** Guarded by the partition log's lock. */
     private boolean indexesHaveRoom;
 
@@ -103,6 +110,8 @@ public final class SegmentStore {
         this.recoveryPoint = loaded.recoveryPoint();
         this.form = loaded.recovered() ? Form.CHANGED : Form.SEALED;
         this.end = loaded.end();
+        this.allKeptSinceMs = environment.clock().elapsedMs();
+        keptSinceMs.put(segments.activeSegment().baseOffset(), allKeptSinceMs);
         this.tail = new SegmentTail(environment.tails(), segments.activeSegment());
         this.lastFlushMs = environment.time().hiResClockMs();
     }
@@ -351,6 +360,7 @@ public final class SegmentStore {
     void appended(long lastOffset, MemoryRecords records) {
         environment.appendedBytes().add(records.sizeInBytes());
         space.appended(records.sizeInBytes());
+        allKeptSinceMs = environment.clock().elapsedMs();
         RecentAppends before = recent;
         recent = before.afterAppendAt(end, environment.time().hiResClockMs());
         LogSegment active = tail.segment();
@@ -378,6 +388,14 @@ public final class SegmentStore {
         tail = new SegmentTail(environment.tails(), active);
         end = new LogOffsetMetadata(endOffset, active.baseOffset(), active.size());
         recoveryPoint = Math.min(recoveryPoint, endOffset);
+        keptSinceMs.keySet().removeIf(offset -> !segments.contains(offset));
+        keptSinceMs.putIfAbsent(active.baseOffset(), allKeptSinceMs);
+    }
+
+    /** Returns for how long this process has certainly kept all records before the offset. */
+    long keptMs(long endOffset) {
+        var closedSegment = keptSinceMs.ceilingEntry(endOffset);
+        return environment.clock().elapsedMs() - (closedSegment == null ? allKeptSinceMs : closedSegment.getValue());
     }
 
     /**

@@ -45,7 +45,6 @@ public final class TimeIndexChecks {
     /** The segments that have not been read in full. */
     private final Map<LogSegment, State> doubtful = new ConcurrentHashMap<>();
 
-    private volatile SegmentAges ages = SegmentAges.NONE;
 
     TimeIndexChecks(Object lock, SegmentStore store) {
         this.lock = lock;
@@ -105,17 +104,11 @@ public final class TimeIndexChecks {
                 && (state == null || segment.lastModified() < timeMs);
     }
 
-    void noteAges() {
-        synchronized (lock) {
-            ages = ages.next(store);
-        }
-    }
-
     /** Returns the time before which all records of a segment must lie, so that retention.ms lets it go. */
     long keptFromMs(LogSegment segment, long endOffset) throws IOException {
         long retentionMs = store.config().retentionMs;
         ExpiryClock clock = store.environment().clock();
-        if (ages.keptMs(store, endOffset) <= retentionMs) {
+        if (store.keptMs(endOffset) <= retentionMs) {
             return clock.earlierMs() - retentionMs;
         }
         // The segment is old whatever the time of day is. Only timestamps in the future still keep it.

@@ -182,6 +182,16 @@ class WrongClockTest {
     }
 
     @Test
+    void theFirstCheckDeletesWhatWasKeptForTheRetention() throws IOException {
+        isCompared = false;
+        open("retention.ms", "5000");
+        append(log, batch(record(own.milliseconds(), "a", "1")));
+        log.updateHighWatermark(log.logEndOffset());
+        own.sleep(75_000);
+        assertThat(log.deleteOldSegments()).isOne();
+    }
+
+    @Test
     void elapsedTimeDeletesNeitherReusedOffsetsNorRecordsOfTheFuture() throws IOException {
         isCompared = false;
         open("retention.ms", "5000");

@@ -43,10 +43,13 @@ public final class ControlledShutdownRequester {
     private static final long NOTICE_TIMEOUT_MS = 2_000;
 
     /**
-     * How long ZooKeeper or a controller may be absent. This covers an election of either, including the head start
+     * How long a controller may be absent. This covers an election, including the head start
      * that an unfit node gives to others, and leaves half of the ten seconds after which Docker kills a container.
      */
     static final long ELECTION_MS = 5_000;
+
+    /** ZooKeeper's own election has no head start, and the rest of a stop takes longer without ZooKeeper. */
+    static final long ZOOKEEPER_ELECTION_MS = 3_000;
 
     private static final long CHECK_MS = 50;
 
@@ -186,11 +189,12 @@ public final class ControlledShutdownRequester {
             controllerSeenMs = time.hiResClockMs();
             return true;
         }
-        long wallMs = time.milliseconds();
-        long absentMs = Math.max(
-                time.hiResClockMs() - controllerSeenMs,
-                wallMs - now.zooKeeperLostMs().orElse(wallMs));
-        return absentMs < ELECTION_MS && sharesPartitions();
+        // An operator who has lengthened the sessions expects longer outages of ZooKeeper.
+        long outageMs = Math.max(ZOOKEEPER_ELECTION_MS, config.zookeeperSessionTimeoutMs() / 6);
+        boolean mayBeElecting = now.zooKeeperLostMs().isPresent()
+                ? time.milliseconds() - now.zooKeeperLostMs().getAsLong() < outageMs
+                : time.hiResClockMs() - controllerSeenMs < ELECTION_MS;
+        return mayBeElecting && sharesPartitions();
     }
 
     /** Whether this broker's stop concerns another replica. That is assumed until the broker has its metadata. */

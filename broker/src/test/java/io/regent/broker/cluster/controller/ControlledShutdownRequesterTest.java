@@ -71,7 +71,7 @@ class ControlledShutdownRequesterTest {
 
     @Test
     void anElectionInZooKeeperIsAwaited() {
-        zooKeeperBackAtMs = 4_000;
+        zooKeeperBackAtMs = 2_500;
         assertThat(stop(1, 0, 1)).isLessThan(ELECTION_MS);
         assertThat(requests).isOne();
     }
@@ -85,7 +85,7 @@ class ControlledShutdownRequesterTest {
     @Test
     void aMissingZooKeeperIsAwaitedForOneElection() {
         zooKeeperBackAtMs = NEVER;
-        assertThat(stop(3, 0, 1)).isEqualTo(ELECTION_MS);
+        assertThat(stop(3, 0, 1)).isEqualTo(ControlledShutdownRequester.ZOOKEEPER_ELECTION_MS);
     }
 
     @Test

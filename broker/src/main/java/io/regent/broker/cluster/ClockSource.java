@@ -15,6 +15,7 @@ sealed interface ClockSource {
     /** The brokers that respond never tell their time, like Kafka's. */
     record Silent() implements ClockSource {}
 
+    /** The last attempt got these times. If none of them did agree, the agreement is that of an earlier attempt. */
     record Sampled(List<RemoteTime> times, Optional<RemoteTime> agreed, boolean didAgree) implements ClockSource {}
 
     /** The last attempt got no time. Old samples outvote nobody, because this machine may have slept since. */
@@ -22,6 +23,11 @@ sealed interface ClockSource {
 
     default List<RemoteTime> times() {
         return List.of();
+    }
+
+    /** Returns the times that the last attempt got. */
+    default List<RemoteTime> votes() {
+        return this instanceof Sampled ? times() : List.of();
     }
 
     /** Returns the last sample of another machine that confirmed the node's time when it was taken. */

@@ -1,11 +1,11 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.cluster.ClockSource.Remembered;
-import io.regent.broker.cluster.ClockSource.Sampled;
 import io.regent.broker.cluster.ClockSource.Unknown;
 import io.regent.broker.cluster.RemoteTime.Now;
 import io.regent.common.HealthFinding;
 import io.regent.common.HealthFinding.Kind;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -16,12 +16,13 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>A broker on another machine confirms the node's time. Only then does that time alone let things expire.
- *   <li>Two other brokers agree. ZooKeeper is never the second vote, because it may share any broker's machine.
+ *   <li>Two other brokers agree.
  *   <li>One clock has kept in step with the elapsed time since the last agreement, so the others have jumped.
+ *   <li>ZooKeeper confirms the node's time, and runs on other machines.
  *   <li>Nothing tells which clock is right. The latest counts, since it lets nothing expire early.
  * </ol>
  */
-record ComparedClock(ClockSource zooKeeper, ClockSource peers, Now now) {
+record ComparedClock(ClockSource zooKeeper, boolean isZooKeeperElsewhere, ClockSource peers, Now now) {
     /** After a restart of the whole cluster, dead brokers stay registered until their sessions expire. */
     static final long QUIET_MS = 60_000;
 
@@ -42,7 +43,8 @@ record ComparedClock(ClockSource zooKeeper, ClockSource peers, Now now) {
     }
 
     long laterMs() {
-        Optional<RemoteTime> winner = confirmation().or(this::majority).or(this::steady);
+        Optional<RemoteTime> winner =
+                confirmation().or(this::majority).or(this::steady).or(this::voteOfZooKeeper);
         return winner.isPresent()
                 ? winner.get().timeMs(now)
                 : times().mapToLong(time -> time.timeMs(now)).reduce(now.ownMs(), Math::max);
@@ -59,24 +61,28 @@ record ComparedClock(ClockSource zooKeeper, ClockSource peers, Now now) {
     }
 
     private Optional<RemoteTime> majority() {
-        return votes(peers)
-                .filter(one -> votes(peers)
-                        .anyMatch(two -> two.agreesWith(one) && !two.machine().equals(one.machine())))
+        List<RemoteTime> votes = peers.votes();
+        return votes.stream()
+                .filter(one -> votes.stream().anyMatch(one::isSecondedBy))
                 .findFirst();
     }
 
+    /** An agreement with ZooKeeper alone does not outvote a broker, since it may have been one machine's error. */
     private Optional<RemoteTime> steady() {
-        return peers.agreed()
-                .or(() ->
-                        zooKeeper.agreed().filter(time -> peers.times().stream().allMatch(time::agreesWith)))
-                .flatMap(agreed -> Stream.concat(votes(peers), votes(zooKeeper))
-                        .filter(agreed::agreesWith)
-                        .findFirst()
-                        .or(() -> Optional.of(agreed).filter(time -> time.skewMs(now) == 0)));
+        var undisputed =
+                zooKeeper.agreed().filter(time -> peers.times().stream().allMatch(time::agreesWith));
+        return peers.agreed().or(() -> undisputed).flatMap(this::inStepWith);
     }
 
-    private static Stream<RemoteTime> votes(ClockSource source) {
-        return source instanceof Sampled ? source.times().stream() : Stream.empty();
+    private Optional<RemoteTime> inStepWith(RemoteTime agreed) {
+        var votes = Stream.concat(peers.votes().stream(), zooKeeper.votes().stream());
+        return agreed.skewMs(now) == 0
+                ? Optional.of(agreed)
+                : votes.filter(agreed::agreesWith).findFirst();
+    }
+
+    private Optional<RemoteTime> voteOfZooKeeper() {
+        return zooKeeper.agreed().filter(time -> isZooKeeperElsewhere && time.confirms(now));
     }
 
     private Stream<RemoteTime> times() {

@@ -44,6 +44,7 @@ public final class NodeClock implements ExpiryClock {
     private final ClockSampler zooKeeper = new ClockSampler();
     private final ClockSampler peers = new ClockSampler();
     private volatile Now lastTick = new Now(0, Time.SYSTEM.hiResClockMs(), 0, 0);
+    private volatile boolean isZooKeeperElsewhere;
     private volatile Runnable pollPeers = () -> {};
     private Optional<HealthFinding.Kind> logged = Optional.empty();
 
@@ -94,6 +95,8 @@ public final class NodeClock implements ExpiryClock {
 
     /** Begins to ask other brokers for their time, on the executor. It does not wait for them. */
     public void compareWithPeers(ClusterConnection cluster, PeerClocks clocks, Executor executor) {
+        executor.execute(
+                () -> isZooKeeperElsewhere = cluster.connection().settings().namesOnlyOtherMachines());
         Function<ZkHandle, CompletableFuture<UnaryOperator<ClockSource>>> ask =
                 any -> cluster.znodes().brokers().thenApplyAsync(all -> clocks.sample(all, this::now), executor);
         pollPeers = () -> peers.poll(now(), () -> attempt(cluster.session(), ask));
@@ -126,7 +129,7 @@ public final class NodeClock implements ExpiryClock {
     }
 
     private ComparedClock compared() {
-        return new ComparedClock(zooKeeper.state(), peers.state(), now());
+        return new ComparedClock(zooKeeper.state(), isZooKeeperElsewhere, peers.state(), now());
     }
 
     @Override

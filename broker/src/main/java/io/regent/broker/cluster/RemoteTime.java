@@ -45,6 +45,10 @@ record RemoteTime(String owner, String machine, long lowerOffsetMs, long upperOf
         return Math.abs(lowerOffsetMs - other.lowerOffsetMs) <= TOLERANCE_MS;
     }
 
+    boolean isSecondedBy(RemoteTime other) {
+        return agreesWith(other) && !machine.equals(other.machine);
+    }
+
     /** Returns how far the node's clock certainly is ahead, or behind if negative; 0 if the clocks may agree. */
     long skewMs(Now now) {
         long aheadMs = now.ownMs - now.maxElapsedMs - upperOffsetMs;

@@ -3,12 +3,15 @@ package io.regent.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.cluster.RemoteTime.Now;
+import io.regent.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ComparedClockTest {
@@ -17,6 +20,7 @@ class ComparedClockTest {
     private long rightMs = 1_700_000_000_000L;
     private Now now = new Now(rightMs, 0, 0, 0);
     private ClockSource zooKeeper = new ClockSource.Unknown("ZooKeeper", 0);
+    private boolean isZooKeeperElsewhere;
     private ClockSource peers = new ClockSource.Unknown("broker 2", 0);
 
     /** Machine 0 is the node's, 1 and 2 have brokers, and ZooKeeper's leader moves between all four. */
@@ -32,11 +36,12 @@ class ComparedClockTest {
         long[] errors = new long[4];
         int wrong = random.nextInt(4);
         int brokers = 1 + random.nextInt(2);
+        isZooKeeperElsewhere = seed % 2 == 0;
         boolean isDecided = false;
         for (int step = 0; step < 60; step++) {
             switch (random.nextInt(8)) {
                 case 0, 1 -> errors[wrong] = (random.nextInt(3) - 1) * ERROR_MS;
-                case 2 -> readZooKeeper(errors[random.nextInt(4)]);
+                case 2 -> readZooKeeper(errors[random.nextInt(isZooKeeperElsewhere ? 1 : 0, 4)]);
                 case 3 -> zooKeeper = zooKeeper.failed();
                 case 4 -> {
                     peers = random.nextBoolean() ? peers.awaiting("broker 2", now) : peers.inNewSession();
@@ -99,6 +104,15 @@ class ComparedClockTest {
         pass(1, errorMs);
         readZooKeeper(0);
         assertReadings(Math.min(0, errorMs), 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"192.0.2.1:1/kafka,true", "'192.0.2.1:1,127.0.0.2:1',false", "localhost:1,false", "0.0.0.0:1,false"})
+    void zooKeeperOutvotesABrokerOnlyFromAnotherMachine(String connect, boolean votes) {
+        isZooKeeperElsewhere = new ZkSettings(connect, 1, 1, 1, ZkSecurity.NONE).namesOnlyOtherMachines();
+        readZooKeeper(0);
+        readPeers(ERROR_MS);
+        assertReadings(0, votes ? 0 : ERROR_MS);
     }
 
     @Test
@@ -222,7 +236,7 @@ class ComparedClockTest {
     }
 
     private ComparedClock clock() {
-        return new ComparedClock(zooKeeper, peers, now);
+        return new ComparedClock(zooKeeper, isZooKeeperElsewhere, peers, now);
     }
 
     private String warning() {

@@ -43,8 +43,8 @@ public final class ControlledShutdownRequester {
     private static final long NOTICE_TIMEOUT_MS = 2_000;
 
     /**
-     * How long a controller may be absent. This covers an election, including the head start
-     * that an unfit node gives to others, and leaves half of the ten seconds after which Docker kills a container.
+     * How long a controller may be absent. This covers an election, including the head start that an unfit node gives
+     * to others, and leaves half of the ten seconds after which Docker kills a container.
      */
     static final long ELECTION_MS = 5_000;
 

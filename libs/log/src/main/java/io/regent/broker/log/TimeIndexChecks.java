@@ -45,7 +45,6 @@ public final class TimeIndexChecks {
     /** The segments that have not been read in full. */
     private final Map<LogSegment, State> doubtful = new ConcurrentHashMap<>();
 
-
     TimeIndexChecks(Object lock, SegmentStore store) {
         this.lock = lock;
         this.store = store;

@@ -1,5 +1,10 @@
 package io.regent.zk.client;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import org.apache.zookeeper.client.ConnectStringParser;
+
 /**
  * How a node reaches ZooKeeper.
  *
@@ -67,5 +72,23 @@ public record ZkSettings(
                 maxInFlight,
                 maxWatchedWrites,
                 security.settingAcls(sets));
+    }
+
+    /** Whether all servers' names resolve, and none to an address of this machine. Blocks. */
+    public boolean namesOnlyOtherMachines() {
+        try {
+            for (var server : new ConnectStringParser(connect).getServerAddresses()) {
+                for (InetAddress at : InetAddress.getAllByName(server.getHostString())) {
+                    if (at.isLoopbackAddress()
+                            || at.isAnyLocalAddress()
+                            || NetworkInterface.getByInetAddress(at) != null) {
+                        return false;
+                    }
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 }

@@ -33,8 +33,9 @@ public final class FreeSpace {
     /** A smaller change is worth neither an audit nor a truncation. */
     static final int MIN_BYTES = 128 << 10;
 
-    // A reading above both this share of the disk and this many reserves causes no warning before the next audit.
-    private static final double LOW_SHARE = 0.2;
+    // Blocks are released below this share of the disk, or below this many reserves. That is long before any warning,
+    // because a release waits for the disk, while fast producers keep filling the page cache.
+    private static final double LOW_SHARE = 0.6;
     private static final double LOW_RESERVES = 4;
 
     /** Concurrent appends hide some released blocks from the count, so up to this multiple of it is plausible. */

@@ -67,6 +67,8 @@ class SmallDisksTest {
         for (int i = 0; !log(0).space().is(SpaceLevel.SHORT); i++) {
             if (leftBytes > 80 * MB) {
                 assertThat(warnings()).as("with %d MB left", leftBytes / MB).isEmpty();
+                // A figure that is corrected only just before the warning leaves no time for a slow audit.
+                assertThat(log(0).space().last().freeBytes()).isGreaterThan(leftBytes / 2);
             }
             write(log(i % 14), "key", VALUE);
             leftBytes -= VALUE.length;

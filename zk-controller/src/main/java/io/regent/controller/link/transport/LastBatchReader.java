@@ -94,8 +94,9 @@ final class LastBatchReader {
                     }
                     limitsApply |= FetchResponse.recordsSize(result) > 0;
                 }
-                // Retention has deleted the record.
-                case OFFSET_OUT_OF_RANGE -> ends.put(partition, new LogEnd(LogEnd.NO_EPOCH, endOffset));
+                // Retention has deleted the record, or only the remote store has it.
+                case OFFSET_OUT_OF_RANGE, OFFSET_MOVED_TO_TIERED_STORAGE ->
+                    ends.put(partition, new LogEnd(LogEnd.NO_EPOCH, endOffset));
                 case TOPIC_AUTHORIZATION_FAILED ->
                     ends.put(partition, new LogEnd(LogEnd.EPOCH_NOT_REPORTED, endOffset));
                 default -> {}

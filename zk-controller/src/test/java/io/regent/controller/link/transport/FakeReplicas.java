@@ -56,6 +56,7 @@ final class FakeReplicas implements BrokerConnection {
     final Map<String, Log> logs = new HashMap<>();
     final Set<String> notDescribable = new HashSet<>();
     final Set<String> notReadable = new HashSet<>();
+    final Set<String> offloaded = new HashSet<>();
     /** The bytes of records in the response to each Fetch. */
     final List<Integer> fetchedBytes = new ArrayList<>();
 
@@ -115,6 +116,8 @@ final class FakeReplicas implements BrokerConnection {
                 endOfEpoch(log, asked.lastFetchedEpoch(), result);
             } else if (asked.fetchOffset() < log.start() || asked.fetchOffset() > log.end()) {
                 result.setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code());
+            } else if (offloaded.contains(topic.topic())) {
+                result.setErrorCode(Errors.OFFSET_MOVED_TO_TIERED_STORAGE.code());
             } else {
                 assertThat(request.replicaId()).isEqualTo(FetchRequest.FUTURE_LOCAL_REPLICA_ID);
                 int allowed =

@@ -129,6 +129,14 @@ class LogEndReaderTest {
     }
 
     @Test
+    void anOffloadedRecordHasAnEpochButNoChecksum() {
+        FakeReplicas broker = broker(KAFKA_27, log(0, 3, 5));
+        broker.offloaded.add(ORDERS);
+
+        assertThat(ask(broker, List.of(ORDERS), 1)).containsEntry(ORDERS, new LogEnd(3, 1).startingAt(0));
+    }
+
+    @Test
     void aCompactedRecordOfAnOldBrokerDoesNotGetTheEpochOfALaterOne() {
         FakeReplicas broker = broker(KAFKA_24, new Log(0, 9, List.of(new Batch(0, 1, SMALL), new Batch(5, 4, SMALL))));
 

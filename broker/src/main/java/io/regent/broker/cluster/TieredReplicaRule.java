@@ -34,8 +34,9 @@ public final class TieredReplicaRule {
         if (assignedTiered.isEmpty()) {
             return List.of();
         }
-        String fact = "Broker " + brokerId + " has replicas of topics with tiered storage, which Regent's brokers lack: "
-                + names(assignedTiered) + ".";
+        String fact =
+                "Broker " + brokerId + " has replicas of topics with tiered storage, which Regent's brokers lack: "
+                        + names(assignedTiered) + ".";
         if (!hasNewDisks && Sets.intersection(assignedTiered, withDirectory).isEmpty()) {
             return List.of(new Finding(
                     "tiered-replica-offline",
@@ -45,14 +46,16 @@ public final class TieredReplicaRule {
                     List.of(brokerId),
                     "Reassign these replicas to brokers of Apache Kafka, or cancel their moves."));
         }
-        return List.of(new Finding(
-                "tiered-replica",
-                Finding.Level.ERROR,
-                fact + " Running them without tiered storage would lose their offloaded records, and so would removing"
-                        + " remote.storage.enable from the topics.",
-                Optional.empty(),
-                List.of(brokerId),
-                "Run Apache Kafka with tiered storage on this broker, or first reassign these replicas to Kafka's brokers."));
+        return List.of(
+                new Finding(
+                        "tiered-replica",
+                        Finding.Level.ERROR,
+                        fact
+                                + " Running them without tiered storage would lose their offloaded records, and so would removing"
+                                + " remote.storage.enable from the topics.",
+                        Optional.empty(),
+                        List.of(brokerId),
+                        "Run Apache Kafka with tiered storage on this broker, or first reassign these replicas to Kafka's brokers."));
     }
 
     private static String names(Set<TopicPartition> replicas) {

@@ -59,6 +59,9 @@ public final class PartitionRegistry {
     }
 
     public Rejoin.Progress progress(TopicPartition partition) {
+        if (context.logs().tiered().contains(partition)) {
+            return Rejoin.Progress.TIERED;
+        }
         return find(partition)
                 .map(Partition::progress)
                 .orElse(isOffline(partition) ? Rejoin.Progress.OFFLINE : Rejoin.Progress.BEHIND);

@@ -17,6 +17,8 @@ public final class Rejoin {
         CAUGHT_UP,
         /** A reassignment adds it, which may take hours. Until then the ISR needs the replicas that will be removed. */
         ADDING,
+        /** Its topic uses tiered storage, so it never catches up, and the ISR does not count on it. */
+        TIERED,
         OFFLINE
     }
 
@@ -36,7 +38,7 @@ public final class Rejoin {
                     case BEHIND -> behind++;
                     case CAUGHT_UP -> behind += partition.isr().contains(brokerId) ? 0 : 1;
                     case OFFLINE -> offline++;
-                    case ADDING -> {}
+                    case ADDING, TIERED -> {}
                 }
             }
         }

@@ -24,6 +24,10 @@ import org.apache.kafka.common.internals.Topic;
 public record WriteObstacles(PartitionContext context, PartitionRegistry partitions, Set<Integer> suspected) {
     private static final HealthFinding.Kind VIOLATED = new HealthFinding.Kind(
             "invariant-violated", "broker {} has taken {} of its replicas offline for a violated invariant");
+    private static final HealthFinding.Kind TIERED = new HealthFinding.Kind(
+            "replica-tiered",
+            "broker {} keeps {} of its replicas offline, because Regent's brokers lack tiered storage; reassign"
+                    + " such replicas to Kafka's brokers, or run Kafka on this broker");
 
     private enum Obstacle {
         OFFLINE("replica-offline", "its replica is offline, and still counts as in sync"),
@@ -62,7 +66,7 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
         }
         return Stream.concat(
                         topics.entrySet().stream().map(found -> finding(found.getKey(), found.getValue())),
-                        violations())
+                        Stream.concat(violations(), tiered()))
                 .toList();
     }
 
@@ -80,7 +84,25 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
         return count == 0 ? Stream.empty() : Stream.of(VIOLATED.of(context.brokerId(), count));
     }
 
+    /** Only an operator can end these, so they count outside the ISR too. */
+    private Stream<HealthFinding> tiered() {
+        List<String> topics = context.logs().tiered().stream()
+                .filter(id -> context.metadata()
+                        .current()
+                        .partition(id)
+                        .filter(announced -> announced.replicas().contains(context.brokerId()))
+                        .isPresent())
+                .map(TopicPartition::topic)
+                .toList();
+        return topics.isEmpty()
+                ? Stream.empty()
+                : Stream.of(TIERED.of(context.brokerId(), topics.size()).withTopics(topics));
+    }
+
     private Optional<Obstacle> of(TopicPartition id, PartitionMetadata announced) {
+        if (context.logs().tiered().contains(id)) {
+            return Optional.empty();
+        }
         if (partitions.isOffline(id)) {
             return Optional.of(Obstacle.OFFLINE);
         }

@@ -25,7 +25,9 @@ class TieredReplicaRuleTest {
     @Test
     void aReplicaWithoutALogIsAnErrorOnlyOnNewDisks() {
         assertThat(findings(1, FIRST, SECOND, false)).extracting(Finding::level).containsExactly(Finding.Level.WARNING);
-        assertThat(findings(1, FIRST, Set.of(), true)).extracting(Finding::level).containsExactly(Finding.Level.ERROR);
+        assertThat(findings(1, FIRST, Set.of(), true))
+                .extracting(Finding::level)
+                .containsExactly(Finding.Level.ERROR);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.regent.broker.replica.control;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.log.DiskFullException;
 import io.regent.broker.log.FileShortage;
+import io.regent.broker.log.manager.TieredLogException;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
@@ -51,6 +52,7 @@ final class ControlRequestProcessor {
     private final AwaitedFollowers awaitedFollowers;
     private final LogDirMover moves;
     private final StrayReplicas strays;
+    private final TieredReplicas tiered;
     private final ReplicaRemoval removal;
     private final LeadershipListeners listeners;
     private final AtomicBoolean refusedInShortage = new AtomicBoolean();
@@ -74,7 +76,8 @@ final class ControlRequestProcessor {
         this.moves = moves;
         this.listeners = listeners;
         this.strays = new StrayReplicas(context, partitions);
-        this.removal = new ReplicaRemoval(context, partitions, watermarks, fetchers, listeners);
+        this.tiered = new TieredReplicas(context);
+        this.removal = new ReplicaRemoval(context, partitions, watermarks, fetchers, tiered, listeners);
     }
 
     /** A part of a LeaderAndIsr request while it is handled, with the partitions that changed their role. */
@@ -95,6 +98,10 @@ final class ControlRequestProcessor {
      */
     synchronized void prepareShutdown() {
         shuttingDown = true;
+    }
+
+    boolean pollTieredReplicas(boolean isControllerKafka) {
+        return tiered.poll(isControllerKafka);
     }
 
     boolean pollEndOfShortage() {
@@ -206,6 +213,9 @@ final class ControlRequestProcessor {
             partition = partitions.getOrCreate(topicPartition);
             ownId = Optional.empty();
         }
+        if (context.logs().tiered().contains(topicPartition) && hasLog(topicPartition, wantedId)) {
+            return refuseTiered(topicPartition, state);
+        }
         boolean stale = state.leaderEpoch() < partition.leaderEpoch()
                 || (state.leaderEpoch() == partition.leaderEpoch()
                         && state.partitionEpoch() <= partition.partitionEpoch());
@@ -252,7 +262,10 @@ final class ControlRequestProcessor {
             }
             watermarks.forget(topicPartition);
             moves.resume(topicPartition);
+            tiered.forget(topicPartition);
             return Errors.NONE;
+        } catch (TieredLogException e) {
+            return refuseTiered(topicPartition, state);
         } catch (ApiException e) {
             LOG.error("Failed to apply LeaderAndIsr to {}: {}", topicPartition, state, e);
             Errors error = Errors.forException(e);
@@ -267,6 +280,14 @@ final class ControlRequestProcessor {
             }
             return error;
         }
+    }
+
+    /** Unlike a replica on a failed disk, a tiered one can still be deleted. */
+    private Errors refuseTiered(TopicPartition topicPartition, LeaderAndIsrPartitionState state) {
+        fetchers.remove(List.of(topicPartition));
+        partitions.remove(topicPartition).ifPresent(Partition::markOffline);
+        removal.resigned(topicPartition, OptionalInt.empty());
+        return tiered.refused(topicPartition, state);
     }
 
     @GuardedBy("this")

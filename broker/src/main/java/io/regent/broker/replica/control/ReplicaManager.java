@@ -191,6 +191,11 @@ public final class ReplicaManager implements AutoCloseable {
         return control.pollEndOfShortage();
     }
 
+    /** Returns whether the controller must send all roles again, so that it learns the state of a tiered replica. */
+    public boolean pollTieredReplicas(boolean isControllerKafka) {
+        return control.pollTieredReplicas(isControllerKafka);
+    }
+
     private void shrinkIsrs() {
         forEachLed(Partition::maybeShrinkIsr);
         fetchers.onMetadata(context.metadata().current(), context.settings().interBrokerListener());

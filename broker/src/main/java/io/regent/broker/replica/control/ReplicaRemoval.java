@@ -27,6 +27,7 @@ record ReplicaRemoval(
         PartitionRegistry partitions,
         HighWatermarkCheckpoints watermarks,
         ReplicaFetchers fetchers,
+        TieredReplicas tiered,
         LeadershipListeners listeners) {
     private static final Logger LOG = LoggerFactory.getLogger("state.change.logger");
 
@@ -34,6 +35,7 @@ record ReplicaRemoval(
     void forget(TopicPartition topicPartition) {
         partitions.remove(topicPartition).ifPresent(Partition::delete);
         watermarks.forget(topicPartition);
+        tiered.forget(topicPartition);
     }
 
     /** Completes requests that wait on a partition that is not led here any more, and notifies listeners. */

@@ -186,6 +186,7 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
                             ? change(partition, state, log -> truncate(partition, log, state, data))
                             : appendAndWakeReaders(partition, state, data);
                 case OFFSET_OUT_OF_RANGE -> restart(partition, state);
+                case OFFSET_MOVED_TO_TIERED_STORAGE -> offloaded(partition, state);
                 // The leader has a newer epoch, and LeaderAndIsr with that epoch is on its way to this broker: retry
                 // rarely.
                 case FENCED_LEADER_EPOCH ->
@@ -193,6 +194,16 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
                             + context.settings().fetchers().backoffMs());
                 default -> refused(partition, state, error);
             };
+        });
+    }
+
+    /**
+     * Only the remote store has the next records. The replica goes offline as soon as the controller repeats its role.
+     */
+    private FetchState offloaded(Partition partition, FetchState state) {
+        return ownLog(partition, state).whileFollowing(log -> {
+            context.logs().markTiered(log.topicPartition());
+            return paused(state);
         });
     }
 

@@ -130,6 +130,17 @@ class PartitionReplicationTest {
     }
 
     @Test
+    void anOffloadedOffsetTakesTheReplicaOfflineWithItsRecords() {
+        FetchState next = replication.apply(partition, beginning, answer(batch(0, EPOCH, "a")));
+
+        assertPaused(replication.apply(partition, next, answer(Errors.OFFSET_MOVED_TO_TIERED_STORAGE)));
+
+        assertThat(follower.leaderAndIsr(state(1, EPOCH, 50, List.of(1)))).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+        assertThat(values(follower.context.logs().getLog(PARTITION).orElseThrow()))
+                .containsExactly("a");
+    }
+
+    @Test
     void batchesOfANewerEpochThanThatOfTheFetchAreNotAppended() {
         // A leader may send these that is deposed while it answers, and then truncates its log and follows.
         FetchState next = replication.apply(

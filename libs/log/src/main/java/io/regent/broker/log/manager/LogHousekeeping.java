@@ -143,7 +143,12 @@ final class LogHousekeeping {
     int deleteOldSegments() {
         int[] removed = {0};
         // A log that is being cleaned is skipped until the next retention check.
-        forEachLog(log -> cleaner.exclusively(log.topicPartition(), () -> removed[0] += log.deleteOldSegments()));
+        forEachLog(log -> {
+            // Kafka would delete the remote segments below a start that retention has raised.
+            if (!manager.tiered().contains(log.topicPartition())) {
+                cleaner.exclusively(log.topicPartition(), () -> removed[0] += log.deleteOldSegments());
+            }
+        });
         return removed[0];
     }
 

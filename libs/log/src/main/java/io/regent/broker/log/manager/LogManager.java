@@ -16,11 +16,13 @@ import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
 import io.regent.common.ExpiryClock;
 import io.regent.metadata.RegistrationTag;
+import io.regent.metadata.TieredTopics;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,6 +41,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.util.Scheduler;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogValidator;
@@ -69,6 +72,7 @@ public final class LogManager implements AutoCloseable {
     private final LogMetrics metrics;
     private final CurrentLogs logs;
     private final Map<TopicPartition, File> damaged = new ConcurrentHashMap<>();
+    private final Set<TopicPartition> tiered = ConcurrentHashMap.newKeySet();
     private final Map<TopicPartition, CompletableFuture<?>> provisional = new ConcurrentHashMap<>();
     private volatile Function<String, NewLogOverrides> topicOverrides = topic -> NewLogOverrides.of(new Properties());
     private volatile long previousBrokerEpoch = RegistrationTag.UNCLEAN;
@@ -159,6 +163,9 @@ public final class LogManager implements AutoCloseable {
                         topic -> configs.computeIfAbsent(topic, name -> configOf(name, topicOverrides.apply(name))))
                 .load(directories.live());
         found.logs().values().forEach(logs::put);
+        logs.all().stream()
+                .filter(log -> log.config().remoteStorageEnable())
+                .forEach(log -> markTiered(log.topicPartition()));
         futures.addAll(found.copies().values());
         damaged.putAll(found.damaged());
         previousBrokerEpoch = found.previousBrokerEpoch();
@@ -205,6 +212,19 @@ public final class LogManager implements AutoCloseable {
     /** Whether the log was created before its topic's configuration could be read, and still waits for it. */
     public boolean hasProvisionalConfig(TopicPartition topicPartition) {
         return provisional.containsKey(topicPartition);
+    }
+
+    /**
+     * The partitions that use tiered storage, as a live view. Their logs must not be served, and retention skips them.
+     * A partition that was tiered on its arrival has no log.
+     */
+    public Set<TopicPartition> tiered() {
+        return Collections.unmodifiableSet(tiered);
+    }
+
+    /** Counts a partition as tiered until its deletion, or until its topic's next configuration says otherwise. */
+    public void markTiered(TopicPartition topicPartition) {
+        tiered.add(topicPartition);
     }
 
     private LogConfig configOf(String topic, Properties overrides) {
@@ -271,6 +291,7 @@ public final class LogManager implements AutoCloseable {
      * @param isNew whether the partition was never here before. If false, no log is created while a directory that may
      *     hold the old log is offline
      * @throws KafkaStorageException when no directory can take the log
+     * @throws TieredLogException when the log is missing, and its topic uses tiered storage
      * @throws org.apache.kafka.common.errors.InconsistentTopicIdException when the log belongs to another topic id
      */
     public PartitionLog getOrCreate(TopicPartition topicPartition, Optional<Uuid> topicId, boolean isNew) {
@@ -319,6 +340,11 @@ public final class LogManager implements AutoCloseable {
                 .settled()
                 .whenComplete((done, failure) -> provisional.remove(topicPartition, overrides.settled()));
         LogConfig config = configOfNewLog(topicPartition.topic(), overrides.values());
+        if (config.remoteStorageEnable()) {
+            markTiered(topicPartition);
+            throw new TieredLogException(topicPartition);
+        }
+        tiered.remove(topicPartition);
         File dir = new File(logDir, LogDirNames.of(topicPartition));
         // A failed attempt may leave files, so the next one must not choose another directory.
         placement.prefer(topicPartition, logDir);
@@ -345,6 +371,11 @@ public final class LogManager implements AutoCloseable {
             futures.logs().stream()
                     .filter(copy -> copy.topicPartition().topic().equals(topic))
                     .forEach(ofTopic::add);
+            if (TieredTopics.isTiered(Utils.propsToStringMap(overrides))) {
+                ofTopic.forEach(log -> markTiered(log.topicPartition()));
+            } else {
+                tiered.removeIf(partition -> partition.topic().equals(topic));
+            }
             if (ofTopic.isEmpty()) {
                 return;
             }
@@ -473,6 +504,7 @@ public final class LogManager implements AutoCloseable {
     private Optional<PartitionLog> takeOut(TopicPartition topicPartition) {
         // Drop the copy before the log. At the next start, a copy would replace a log that is marked for deletion.
         moves.drop(topicPartition);
+        tiered.remove(topicPartition);
         placement.forget(topicPartition);
         Optional.ofNullable(damaged.remove(topicPartition))
                 .ifPresent(dir -> housekeeping.retireUnopened(topicPartition, dir));

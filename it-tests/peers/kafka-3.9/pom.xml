@@ -44,6 +44,25 @@
               <includeScope>runtime</includeScope>
             </configuration>
           </execution>
+          <!-- This jar has LocalTieredStorage. It stays off the class path, where it would configure the log. -->
+          <execution>
+            <id>tiered-storage</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-storage</artifactId>
+                  <version>3.9.2</version>
+                  <classifier>test</classifier>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/tiered</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

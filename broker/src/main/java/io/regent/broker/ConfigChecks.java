@@ -5,9 +5,9 @@ import io.regent.broker.config.AuthorizerKeys;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.GroupKeyChecks;
 import io.regent.broker.config.PluginClasses;
+import io.regent.metadata.TieredTopics;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.config.KRaftConfigs;
@@ -15,7 +15,6 @@ import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.server.config.ZkConfigs;
-import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 import org.apache.kafka.storage.internals.log.CleanerConfig;
 
 /**
@@ -25,13 +24,6 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
  * <p>Pure functions that return messages. Each message contains the key, the value and the reason.
  */
 final class ConfigChecks {
-    /**
-     * Kafka's switches for migration and storage that Regent does not support. Ignoring them silently would mislead
-     * users.
-     */
-    private static final Map<String, String> SWITCHES_WITHOUT_EFFECT_HERE = Map.of(
-            KRaftConfigs.MIGRATION_ENABLED_CONFIG, "migration to KRaft is not supported",
-            RemoteLogManagerConfig.REMOTE_LOG_STORAGE_SYSTEM_ENABLE_PROP, "tiered storage is not supported");
 
     private static final MetadataVersion OLDEST_CONTROLLED = MetadataVersion.IBP_2_4_IV0;
     private static final MetadataVersion OLDEST_PEER = MetadataVersion.IBP_3_0_IV0;
@@ -136,7 +128,15 @@ final class ConfigChecks {
     }
 
     private static void checkUnsupported(BrokerConfig config, List<String> problems) {
-        SWITCHES_WITHOUT_EFFECT_HERE.forEach((key, why) -> require(!config.getBoolean(key), problems, key, true, why));
+        String migration = KRaftConfigs.MIGRATION_ENABLED_CONFIG;
+        require(!config.getBoolean(migration), problems, migration, true, "migration to KRaft is not supported");
+        require(
+                !config.hasBrokerRole() || !config.getBoolean(TieredTopics.BROKER_KEY),
+                problems,
+                TieredTopics.BROKER_KEY,
+                true,
+                "tiered storage is not supported on a node with the broker role. Remove the key only if this broker"
+                        + " has no replica of a tiered topic; regent check names such topics");
     }
 
     private static void checkLogs(BrokerConfig config, List<String> problems) {

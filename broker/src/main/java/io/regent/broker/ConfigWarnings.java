@@ -25,6 +25,7 @@ import org.apache.kafka.server.config.KRaftConfigs;
 import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ZkConfigs;
+import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 import org.apache.kafka.server.util.Csv;
 import org.apache.kafka.storage.internals.log.CleanerConfig;
 
@@ -56,6 +57,9 @@ public final class ConfigWarnings {
     }
 
     private void checkKey(String key, String value) {
+        if (!config.hasBrokerRole() && isOfTieredStorage(key)) {
+            return;
+        }
         if (ListenerKey.baseOf(key).equals(BrokerSecurityConfigs.PRINCIPAL_BUILDER_CLASS_CONFIG)) {
             PluginClasses.problem(key, value.trim(), KafkaPrincipalBuilder.class)
                     .filter(why -> !value.trim().equals(DefaultKafkaPrincipalBuilder.class.getName()))
@@ -82,6 +86,16 @@ public final class ConfigWarnings {
                     .or(() -> missingProtocol(key))
                     .ifPresent(why -> warnings.add(key + " has no effect on a Regent broker: " + why));
         }
+    }
+
+    /** A controller-only node may have a copy of the file of a broker with tiered storage. */
+    private boolean isOfTieredStorage(String key) {
+        return Stream.of(
+                        "remote.",
+                        "log.local.retention.",
+                        config.getString(RemoteLogManagerConfig.REMOTE_STORAGE_MANAGER_CONFIG_PREFIX_PROP),
+                        config.getString(RemoteLogManagerConfig.REMOTE_LOG_METADATA_MANAGER_CONFIG_PREFIX_PROP))
+                .anyMatch(key::startsWith);
     }
 
     private boolean isOfAdminEndpoint(String key) {

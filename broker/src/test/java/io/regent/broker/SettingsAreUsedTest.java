@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import io.regent.broker.api.config.TieringSupport;
 import io.regent.broker.api.config.TopicConfigs;
 import io.regent.broker.client.SocketSettings;
 import io.regent.broker.log.manager.LogManagerSettings;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.storage.internals.log.CleanerConfig;
@@ -74,9 +76,11 @@ class SettingsAreUsedTest {
         used.addAll(used(LogConfig.class, new ClassFileImporter().importClasses(LogSegment.class)));
         assertThat(used).containsAll(OF_TOPICS.values());
         TopicConfigs topics = new TopicConfigs(
-                () -> LogManagerSettings.from(BrokerConfig.fromMap(Map.of("zookeeper.connect", "127.0.0.1:2181"))));
-        REFUSED.forEach(
-                key -> assertThat(topics.check(Map.of(key, "true")).message()).contains(key));
+                () -> LogManagerSettings.from(BrokerConfig.fromMap(Map.of("zookeeper.connect", "127.0.0.1:2181"))),
+                CompletableFuture::new);
+        REFUSED.forEach(key -> assertThat(topics.check(Map.of(key, "true"), TieringSupport.NOT_ASKED)
+                        .message())
+                .contains(key));
     }
 
     @ArchTest

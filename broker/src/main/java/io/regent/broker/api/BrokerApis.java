@@ -9,6 +9,7 @@ import io.regent.broker.api.config.DescribeConfigsHandler;
 import io.regent.broker.api.config.ListConfigResourcesHandler;
 import io.regent.broker.api.config.LoggerAlterations;
 import io.regent.broker.api.config.ScramCredentialsHandler;
+import io.regent.broker.api.config.TieringSupport;
 import io.regent.broker.api.config.TopicConfigs;
 import io.regent.broker.api.controller.AllocateProducerIdsHandler;
 import io.regent.broker.api.controller.AlterPartitionHandler;
@@ -131,6 +132,9 @@ public final class BrokerApis implements AutoCloseable {
 
         /** The result fails if this change of the settings for all brokers would harm another broker. */
         CompletableFuture<Void> checkOtherBrokers(Map<String, String> before, Map<String, String> after);
+
+        /** Asks the brokers about their tiered storage. */
+        CompletableFuture<TieringSupport> tiering();
 
         /** Reads and writes the offsets of clients that use version 0 of OffsetCommit and OffsetFetch. */
         ZooKeeperOffsets zooKeeperOffsets();
@@ -271,7 +275,7 @@ public final class BrokerApis implements AutoCloseable {
 
     private void registerAdmin(ApiRouter.Builder router) {
         MetadataCache metadata = components.metadata();
-        TopicConfigs topics = new TopicConfigs(components.logs()::settings);
+        TopicConfigs topics = new TopicConfigs(components.logs()::settings, remote::tiering);
         GroupSettings groups = components.groups().settings();
         ConfigEntries entries = new ConfigEntries(dynamicConfig, topics, groups);
         ConfigAlterations alterations = new ConfigAlterations(

@@ -28,6 +28,7 @@ import io.regent.broker.cluster.controller.KafkaBrokerGuard;
 import io.regent.broker.cluster.controller.LocalControllerNode;
 import io.regent.broker.cluster.controller.LogDirFailureHandler;
 import io.regent.broker.cluster.controller.RemoteCluster;
+import io.regent.broker.cluster.controller.TieringSurvey;
 import io.regent.broker.cluster.feature.ClusterFeatureGate;
 import io.regent.broker.cluster.feature.FeatureMirror;
 import io.regent.broker.cluster.feature.FeatureUpdater;
@@ -691,6 +692,7 @@ public final class BrokerAssembly {
                 channel,
                 configuration.store(),
                 new KafkaBrokerGuard(self.cluster().znodes(), self.outgoing()),
+                new TieringSurvey(self.cluster().znodes(), self.outgoing(), config),
                 new ConsumerOffsetZnodes(self.cluster().session()),
                 config.requestTimeoutMs());
     }

@@ -6,20 +6,26 @@ import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.StoredPasswords;
 import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.metadata.MetadataCache;
+import io.regent.broker.metadata.TopicMetadata;
 import io.regent.broker.plugin.Policies;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.metadata.znode.GroupConfigZnode;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
@@ -79,19 +85,28 @@ public record ConfigAlterations(
             throw new InvalidRequestException("Default topic resources are not allowed.");
         }
         metadata.requireTopic(name);
-        UnaryOperator<Map<String, String>> change = before -> {
-            Map<String, String> after = alteration.apply(
-                    before, key -> Optional.ofNullable(LogConfig.configKeys().get(key)));
-            topics.validate(after);
-            return after;
-        };
+        UnaryOperator<Map<String, String>> change = before -> alteration.apply(
+                before, key -> Optional.ofNullable(LogConfig.configKeys().get(key)));
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-        return alter(
-                EntityType.TOPICS,
-                name,
-                change,
-                after -> policies.check(resource, alteration.requested(), after),
-                validateOnly);
+        return store.read(EntityType.TOPICS, name)
+                .thenCompose(stored -> topics.tieringFor(Stream.of(stored, alteration.requested())))
+                .thenCompose(tiering -> alter(
+                        EntityType.TOPICS,
+                        name,
+                        before -> {
+                            Map<String, String> after = change.apply(before);
+                            topics.validate(before, after, hostsOf(name), tiering);
+                            return after;
+                        },
+                        after -> policies.check(resource, alteration.requested(), after),
+                        validateOnly));
+    }
+
+    private Set<Integer> hostsOf(String topic) {
+        return metadata.current().topic(topic).stream()
+                .flatMap(TopicMetadata::partitions)
+                .flatMap(partition -> partition.replicas().stream())
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -169,7 +184,7 @@ public record ConfigAlterations(
                                     after);
                             return perBroker
                                     ? CompletableFuture.completedFuture(after)
-                                    : others.check(before, after).thenApply(safe -> after);
+                                    : checkDefaults(before, after).thenApply(safe -> after);
                         },
                         policies.executor());
         if (validateOnly) {
@@ -192,6 +207,20 @@ public record ConfigAlterations(
                     });
                 },
                 policies.executor());
+    }
+
+    private CompletableFuture<Void> checkDefaults(Map<String, String> before, Map<String, String> after) {
+        CompletableFuture<Void> ofBrokers = others.check(before, after);
+        return compactsByDefault(after) && !compactsByDefault(before)
+                ? ofBrokers
+                        .thenCompose(safe -> store.all(EntityType.TOPICS))
+                        .thenAccept(TopicConfigs::checkDefaultCompaction)
+                : ofBrokers;
+    }
+
+    private static boolean compactsByDefault(Map<String, String> defaults) {
+        return defaults.getOrDefault(ServerLogConfigs.LOG_CLEANUP_POLICY_CONFIG, "")
+                .contains(TopicConfig.CLEANUP_POLICY_COMPACT);
     }
 
     private CompletableFuture<Void> write(EntityType type, String name, UnaryOperator<Map<String, String>> change) {

@@ -2,6 +2,7 @@ package io.regent.broker.api.topic;
 
 import io.regent.broker.api.config.ConfigEntries;
 import io.regent.broker.api.config.SharedEntries;
+import io.regent.broker.api.config.TieringSupport;
 import io.regent.broker.api.config.TopicConfigs;
 import io.regent.broker.api.controller.ControllerTypes;
 import io.regent.broker.api.controller.LocalController;
@@ -14,17 +15,18 @@ import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.ControllerResponse.CreatedTopic;
 import io.regent.controller.core.event.ErrorCode;
 import io.regent.controller.core.event.Outcome;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
@@ -49,34 +51,40 @@ public record CreateTopicsHandler(
     @Override
     public void handle(Request request) {
         controller.requireActive();
-        CreateTopicsRequest body = request.body(CreateTopicsRequest.class);
-        List<ControllerRequests.NewTopic> topics = new ArrayList<>();
-        body.data().topics().forEach(topic -> topics.add(newTopic(topic)));
-        ControllerRequests.CreateTopics creation =
-                new ControllerRequests.CreateTopics(topics, body.data().validateOnly());
-        long deadlineNs =
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(body.data().timeoutMs());
+        CreateTopicsRequestData data = request.body(CreateTopicsRequest.class).data();
         Responses.sendWhenDone(
-                new CreationAfterDeletion(controller, deadlineNs)
-                        .create(creation)
-                        .thenCompose(reply -> {
-                            long timeoutMs = creation.validateOnly()
-                                    ? 0
-                                    : Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime()));
-                            return metadata.awaitLeaders(created(reply), timeoutMs)
-                                    .thenApply(late ->
-                                            response(reply, creation.validateOnly() ? Set.of() : topicsOf(late)));
-                        }),
+                configs.tieringFor(data.topics().stream().map(CreateTopicsHandler::overrides))
+                        .thenCompose(tiering -> create(data, tiering)),
                 request,
                 response -> response);
     }
 
-    private ControllerRequests.NewTopic newTopic(CreatableTopic topic) {
+    private CompletableFuture<CreateTopicsResponse> create(CreateTopicsRequestData data, TieringSupport tiering) {
+        ControllerRequests.CreateTopics creation = new ControllerRequests.CreateTopics(
+                data.topics().stream().map(topic -> newTopic(topic, tiering)).toList(), data.validateOnly());
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(data.timeoutMs());
+        return new CreationAfterDeletion(controller, deadlineNs)
+                .create(creation)
+                .thenCompose(reply -> {
+                    long timeoutMs = creation.validateOnly()
+                            ? 0
+                            : Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime()));
+                    return metadata.awaitLeaders(created(reply), timeoutMs)
+                            .thenApply(late -> response(reply, creation.validateOnly() ? Set.of() : topicsOf(late)));
+                });
+    }
+
+    private static Map<String, String> overrides(CreatableTopic topic) {
         Map<String, String> overrides = new HashMap<>();
         for (CreatableTopicConfig override : topic.configs()) {
             overrides.put(override.name(), override.value());
         }
-        Outcome sound = configs.check(overrides);
+        return overrides;
+    }
+
+    private ControllerRequests.NewTopic newTopic(CreatableTopic topic, TieringSupport tiering) {
+        Map<String, String> overrides = overrides(topic);
+        Outcome sound = configs.check(overrides, tiering);
         SortedMap<Integer, List<Integer>> assignments = new TreeMap<>();
         for (CreatableReplicaAssignment assignment : topic.assignments()) {
             if (assignments.put(assignment.partitionIndex(), assignment.brokerIds()) != null) {

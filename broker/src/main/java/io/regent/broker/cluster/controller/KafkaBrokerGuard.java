@@ -41,7 +41,7 @@ public record KafkaBrokerGuard(ClusterZnodes znodes, OutgoingSecurity security) 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaBrokerGuard.class);
 
     /** A broker that hangs must not use up the timeout of the client's request. */
-    private static final int TIMEOUT_MS = 5_000;
+    static final int TIMEOUT_MS = 5_000;
 
     /** The result fails with an {@link InvalidRequestException} if the change is refused. */
     CompletableFuture<Void> check(Map<String, String> before, Map<String, String> after) {
@@ -63,10 +63,7 @@ public record KafkaBrokerGuard(ClusterZnodes znodes, OutgoingSecurity security) 
 
     private void check(BrokerRegistration broker, Map<String, Optional<String>> edits, boolean keepsRetention) {
         try (BlockingSender sender = new BlockingSender("kafka-broker-guard", security, TIMEOUT_MS, Time.SYSTEM)) {
-            Endpoint endpoint = broker.endpoint(security.listener().value())
-                    .orElseThrow(() -> new IOException(
-                            "it lacks the listener " + security.listener().value()));
-            Node node = new Node(broker.id(), endpoint.host(), endpoint.port());
+            Node node = nodeOf(broker, security);
             boolean isAtRisk = SynonymBug.affects((ApiVersionsResponse)
                     sender.send(node, new ApiVersionsRequest.Builder(), BlockingSender.Interruption.NONE)
                             .responseBody());
@@ -88,7 +85,14 @@ public record KafkaBrokerGuard(ClusterZnodes znodes, OutgoingSecurity security) 
         }
     }
 
-    private static DescribeConfigsResult describe(BlockingSender sender, Node broker) throws IOException {
+    static Node nodeOf(BrokerRegistration broker, OutgoingSecurity security) throws IOException {
+        String listener = security.listener().value();
+        Endpoint endpoint =
+                broker.endpoint(listener).orElseThrow(() -> new IOException("it lacks the listener " + listener));
+        return new Node(broker.id(), endpoint.host(), endpoint.port());
+    }
+
+    static DescribeConfigsResult describe(BlockingSender sender, Node broker) throws IOException {
         DescribeConfigsRequestData request = new DescribeConfigsRequestData()
                 .setIncludeSynonyms(true)
                 .setResources(List.of(new DescribeConfigsResource()

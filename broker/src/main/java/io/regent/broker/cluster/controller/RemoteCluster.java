@@ -1,6 +1,7 @@
 package io.regent.broker.cluster.controller;
 
 import io.regent.broker.api.BrokerApis;
+import io.regent.broker.api.config.TieringSupport;
 import io.regent.broker.api.group.ZooKeeperOffsets;
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.config.ConfigStore;
@@ -32,6 +33,7 @@ public record RemoteCluster(
         ControllerChannel channel,
         ConfigStore configs,
         KafkaBrokerGuard guard,
+        TieringSurvey tieringSurvey,
         ZooKeeperOffsets zooKeeperOffsets,
         long timeoutMs)
         implements BrokerApis.Remote {
@@ -57,6 +59,11 @@ public record RemoteCluster(
     @Override
     public CompletableFuture<Void> checkOtherBrokers(Map<String, String> before, Map<String, String> after) {
         return guard.check(before, after);
+    }
+
+    @Override
+    public CompletableFuture<TieringSupport> tiering() {
+        return tieringSurvey.ask();
     }
 
     @Override

@@ -71,11 +71,15 @@ public final class ClusterZnodes {
 
     /** The registered brokers without a tag, which include all of Apache Kafka. */
     public CompletableFuture<List<BrokerRegistration>> untaggedBrokers() {
-        return brokers()
-                .thenCompose(brokers -> children(RegistrationTagZnode.PARENT)
-                        .thenApply(tags -> brokers.stream()
-                                .filter(broker -> tags.stream().noneMatch(tag -> tag.czxid() == broker.epoch()))
-                                .toList()));
+        return brokers().thenCompose(this::untagged);
+    }
+
+    /** Those of these registrations that have no tag. */
+    public CompletableFuture<List<BrokerRegistration>> untagged(List<BrokerRegistration> brokers) {
+        return children(RegistrationTagZnode.PARENT)
+                .thenApply(tags -> brokers.stream()
+                        .filter(broker -> tags.stream().noneMatch(tag -> tag.czxid() == broker.epoch()))
+                        .toList());
     }
 
     /** The registered controller-only nodes, as for {@link #brokers}. */

@@ -63,7 +63,8 @@ record Takeover(ControllerSettings settings, Term term, MisplacedReplicas mispla
      */
     private void decide(
             DecisionBuilder builder, PartitionStateDecider decider, ClusterImage begun, PartitionId partition) {
-        misplacement.move(builder, begun, partition);
+        misplacement.move(
+                builder, begun, partition, begun.topic(partition.topic()).orElseThrow());
         decider.decide(partition);
         Assignment assignment = builder.assignment(partition);
         if (assignment.isReassigning() && !builder.edit().isBeingDeleted(partition.topic())) {

@@ -34,6 +34,7 @@ import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.RequestedReassignments;
 import io.regent.metadata.RollCall;
+import io.regent.metadata.TieredTopics;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.IsrChangeZnode;
@@ -395,7 +396,8 @@ public final class Scenario {
             PartitionState[] states = new PartitionState[assignments.length];
             Arrays.fill(states, PartitionState.NONE);
             TopicId id = GivenCluster.topicId(name, words.has("id") ? words.text("id") : "same");
-            found = Optional.of(TopicImage.of(name, id, Map.of(), words.number("version", 0), assignments, states));
+            found = Optional.of(
+                    TopicImage.of(name, id, topicConfig(words), words.number("version", 0), assignments, states));
         }
         TopicId before = GivenCluster.topicId(name, words.has("before") ? words.text("before") : "same");
         TopicId proposed = GivenCluster.topicId(
@@ -537,7 +539,7 @@ public final class Scenario {
                 words.number("partitions", ControllerRequests.DEFAULT),
                 (short) words.number("rf", ControllerRequests.DEFAULT),
                 assignments,
-                Map.of(),
+                topicConfig(words),
                 config,
                 new RandomValues(new TopicId(name.hashCode(), 1), words.number("seed", 0)));
         return topic;
@@ -590,5 +592,9 @@ public final class Scenario {
                 ? broker
                 : broker.withTag(new RegistrationTag(
                         parts[2].equals("unclean") ? RegistrationTag.UNCLEAN : Long.parseLong(parts[2])));
+    }
+
+    private static Map<String, String> topicConfig(Words words) {
+        return words.has("tiered") ? Map.of(TieredTopics.KEY, "true") : Map.of();
     }
 }

@@ -17,6 +17,7 @@ import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.TieredPlacement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,10 +56,7 @@ public record PlanInput(Layout layout, SortedSet<Integer> drain, List<String> wa
                                 ? " is stuck; applying a plan with moves replaces it."
                                 : " has not ended, so replicas are still moving; plan again when it has.")));
         Map<Integer, BrokerDisks> disks = readsSizes ? disks(cluster.disks(image), measure, warnings) : Map.of();
-        image.brokers().keySet().stream()
-                .filter(id -> !image.offlineReplicas(id).isEmpty())
-                .forEach(id -> warnings.add("A log directory of broker " + id + " has failed, with "
-                        + Units.count(image.offlineReplicas(id).size(), "replica") + "."));
+        image.brokers().keySet().forEach(id -> failedDirectory(id, image).ifPresent(warnings::add));
         disks.forEach((id, reported) -> leftovers(id, reported, image).ifPresent(warnings::add));
         Set<PartitionId> refusing = cluster.refusingWrites(image);
         Layout layout = Layout.of(image, disks)
@@ -66,6 +64,18 @@ public record PlanInput(Layout layout, SortedSet<Integer> drain, List<String> wa
                         ? each.withMinIsr(each.origin().size())
                         : each);
         return new PlanInput(layout, new TreeSet<>(drain), warnings);
+    }
+
+    /** A replica of a tiered topic is offline on Regent's broker although no directory has failed. */
+    private static Optional<String> failedDirectory(int id, ClusterImage image) {
+        List<PartitionId> offline = new ArrayList<>();
+        image.offlineReplicas(id).forEach(offline::add);
+        offline.removeIf(
+                partition -> TieredPlacement.unfitBrokers(image, partition).contains(id));
+        return offline.isEmpty()
+                ? Optional.empty()
+                : Optional.of("A log directory of broker " + id + " has failed, with "
+                        + Units.count(offline.size(), "replica") + ".");
     }
 
     /** Kafka's brokers keep the logs of replicas that were moved away while they were down. */

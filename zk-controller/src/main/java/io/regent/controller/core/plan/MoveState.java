@@ -8,6 +8,7 @@ import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PlanHead.Risk;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TieredPlacement;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import java.util.Set;
  *   <li>Skipped if the partition is being reassigned to another target, or has neither the old nor the planned
  *       replicas. The exception is a {@linkplain #isStuck stuck} reassignment from the same old replicas, to which the
  *       move may give a new target.
+ *   <li>Skipped if the move would add a replica of a tiered topic to one of Regent's brokers.
  *   <li>Skipped if the move would violate {@code min.insync.replicas}, unless the plan accepts that risk.
  *   <li>{@link Ready} if the move only changes the order of the replicas.
  *   <li>Blocked while there is an obstacle that may go away: for example, a target broker is dead, drained or in
@@ -116,6 +118,12 @@ public sealed interface MoveState {
         if (!replicas.hasSameIds(move.from()) && !replicas.hasSameIds(move.to())) {
             return new Skipped("its replicas are now " + replicas + ", not " + move.from());
         }
+        Replicas unfit = TieredPlacement.unfitBrokers(image, partition)
+                .filter(move.to()::contains)
+                .without(replicas);
+        if (!unfit.isEmpty()) {
+            return new Skipped(TieredPlacement.reason(unfit));
+        }
         Optional<String> unsafe =
                 accepted.contains(Risk.REFUSED_WRITES) ? Optional.empty() : whyUnsafe(move, assignment, image);
         return unsafe.<MoveState>map(Skipped::new).orElseGet(() -> beforeStart(move, assignment, image));
@@ -136,11 +144,16 @@ public sealed interface MoveState {
         return new Skipped("another client is reassigning it to " + assignment.target());
     }
 
-    /** Whether the partition has a reassignment that cannot end, because a replica of its target is offline. */
+    /**
+     * Whether the partition has a reassignment that cannot end, because a replica of its target is offline, or on an
+     * unfit broker.
+     */
     static boolean isStuck(PartitionId partition, ClusterImage image) {
         Assignment assignment = image.assignment(partition);
         return assignment.isReassigning()
-                && !assignment.target().stream().allMatch(id -> image.isReplicaOnline(id, partition));
+                && (!assignment.target().stream().allMatch(id -> image.isReplicaOnline(id, partition))
+                        || TieredPlacement.unfitBrokers(image, partition).stream()
+                                .anyMatch(assignment.target()::contains));
     }
 
     /**
@@ -225,6 +238,10 @@ public sealed interface MoveState {
      * because only then do commands and healing see the offline replica and replace it.
      */
     private static Optional<String> obstacle(Move move, ClusterImage image) {
+        Replicas unfit = TieredPlacement.unfitBrokers(image, move.partition()).filter(move.to()::contains);
+        if (!unfit.isEmpty()) {
+            return Optional.of(TieredPlacement.reason(unfit));
+        }
         for (int i = 0; i < move.to().size(); i++) {
             int id = move.to().get(i);
             if (!image.isLive(id)) {

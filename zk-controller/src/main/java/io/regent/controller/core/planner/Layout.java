@@ -12,6 +12,7 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TieredPlacement;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import java.util.ArrayList;
@@ -63,6 +64,7 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
      * @param origin the replicas from which a move starts. They differ from {@code replicas} while it is being
      *     reassigned
      * @param offline the live brokers on which its replica is in a failed log directory
+     * @param unfit the live brokers that can neither keep nor get it, see {@link TieredPlacement}
      */
     public record Partition(
             PartitionId id,
@@ -73,7 +75,8 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
             long bytes,
             Optional<String> pinned,
             Replicas origin,
-            Replicas offline) {
+            Replicas offline,
+            Replicas unfit) {
 
         /** A partition that is not being reassigned, and has no replica in a failed directory. */
         public Partition(
@@ -84,28 +87,37 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
                 int minIsr,
                 long bytes,
                 Optional<String> pinned) {
-            this(id, topicId, replicas, isr, minIsr, bytes, pinned, replicas, Replicas.NONE);
+            this(id, topicId, replicas, isr, minIsr, bytes, pinned, replicas, Replicas.NONE, Replicas.NONE);
         }
 
         public Partition withBytes(long next) {
-            return new Partition(id, topicId, replicas, isr, minIsr, next, pinned, origin, offline);
+            return new Partition(id, topicId, replicas, isr, minIsr, next, pinned, origin, offline, unfit);
         }
 
         public Partition withMinIsr(int next) {
-            return new Partition(id, topicId, replicas, isr, next, bytes, pinned, origin, offline);
+            return new Partition(id, topicId, replicas, isr, next, bytes, pinned, origin, offline, unfit);
         }
 
         public Partition withOffline(Replicas next) {
-            return new Partition(id, topicId, replicas, isr, minIsr, bytes, pinned, origin, next);
+            return new Partition(id, topicId, replicas, isr, minIsr, bytes, pinned, origin, next, unfit);
         }
 
         private Partition pinnedBecause(String reason) {
             return new Partition(
-                    id, topicId, replicas, isr, minIsr, bytes, pinned.or(() -> Optional.of(reason)), origin, offline);
+                    id,
+                    topicId,
+                    replicas,
+                    isr,
+                    minIsr,
+                    bytes,
+                    pinned.or(() -> Optional.of(reason)),
+                    origin,
+                    offline,
+                    unfit);
         }
 
         private Partition after(Move move) {
-            return new Partition(id, topicId, move.to(), isr, minIsr, bytes, pinned, move.from(), offline);
+            return new Partition(id, topicId, move.to(), isr, minIsr, bytes, pinned, move.from(), offline, unfit);
         }
     }
 
@@ -184,7 +196,8 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
                 bytes,
                 pinned,
                 assignment.origin(),
-                assignment.replicas().filter(broker -> image.isLive(broker) && !image.isReplicaOnline(broker, id)));
+                assignment.replicas().filter(broker -> image.isLive(broker) && !image.isReplicaOnline(broker, id)),
+                TieredPlacement.unfitBrokers(image, topic.config()));
     }
 
     /** The same layout with these brokers in another state. */
@@ -214,7 +227,10 @@ public record Layout(SortedMap<Integer, Broker> brokers, List<Partition> partiti
     public Layout keepingOffline(Set<Integer> ids) {
         return withEach(each -> each.offline().stream()
                         .anyMatch(id -> ids.contains(id) && each.replicas().contains(id))
-                ? each.pinnedBecause("one of its log directories has failed, and is not due yet")
+                ? each.pinnedBecause(
+                                each.unfit().containsAll(each.offline())
+                                        ? "its offline replica is not due yet"
+                                        : "one of its log directories has failed, and is not due yet")
                         .withOffline(each.offline().filter(id -> !ids.contains(id)))
                 : each);
     }

@@ -4,6 +4,7 @@ import io.regent.controller.core.plan.MoveState;
 import io.regent.controller.core.planner.Layout.State;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TieredPlacement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -75,7 +76,12 @@ final class Repair {
     }
 
     private boolean mustLeave(int p) {
-        return countIn(p, State.DRAINED) + countIn(p, State.DEAD) > 0 || hasFailedDirectory(p);
+        return countIn(p, State.DRAINED) + countIn(p, State.DEAD) > 0 || hasFailedDirectory(p) || isOnUnfitBroker(p);
+    }
+
+    private boolean isOnUnfitBroker(int p) {
+        Layout.Partition partition = partitions.get(p);
+        return !partition.unfit().isEmpty() && partition.unfit().stream().anyMatch(partition.replicas()::contains);
     }
 
     private boolean hasFailedDirectory(int p) {
@@ -122,16 +128,23 @@ final class Repair {
     }
 
     private Optional<String> tooFewBrokers(int p) {
+        Replicas unfit = partitions.get(p).unfit();
+        Replicas unusable = unfit.filter(id -> brokers.isLive(brokers.numberOf(id))
+                || partitions.get(p).replicas().contains(id));
         int available = brokers.live().length
                 + countIn(p, State.FROZEN)
                 - partitions
                         .get(p)
                         .offline()
+                        .union(unusable)
                         .filter(id -> brokers.mayKeep(brokers.numberOf(id)))
                         .size();
         return factor(p) > available
-                ? Optional.of("it needs " + factor(p) + " brokers, but only " + available
-                        + " can hold it; add brokers or choose a lower replication factor")
+                ? Optional.of("it needs " + factor(p) + " brokers, but only " + available + " can hold it"
+                        + (unfit.isEmpty()
+                                ? "; add brokers"
+                                : ", since " + TieredPlacement.reason(unfit) + "; add brokers of Kafka")
+                        + " or choose a lower replication factor")
                 : Optional.empty();
     }
 
@@ -150,7 +163,10 @@ final class Repair {
 
     private void report(int p, String unchanged, String reason) {
         String outcome = mustLeave(p)
-                ? "cannot leave " + (hasFailedDirectory(p) ? "failed log directories" : "drained or dead brokers")
+                ? "cannot leave "
+                        + (isOnUnfitBroker(p)
+                                ? "Regent's brokers"
+                                : hasFailedDirectory(p) ? "failed log directories" : "drained or dead brokers")
                 : mustChange(p) ? "cannot get replication factor " + factor(p) : unchanged;
         problems.add(partitions.get(p).id(), outcome, reason, mustChange(p));
     }
@@ -212,6 +228,12 @@ final class Repair {
                 problems.add(
                         id, "will have two replicas in one rack", broker + " is in the rack of another replica", false);
             }
+        } else if (partitions.get(p).unfit().contains(brokers.id(successor))) {
+            problems.add(
+                    id,
+                    "cannot move to " + broker,
+                    TieredPlacement.reason(Replicas.of(brokers.id(successor))) + ", so it moves to another one",
+                    false);
         } else if (factor(p) >= slots.originCount(p)) {
             problems.add(
                     id,

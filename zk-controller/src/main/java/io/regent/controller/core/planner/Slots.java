@@ -62,6 +62,7 @@ final class Slots {
             firstSlot[p + 1] = firstSlot[p] + Math.max(size, replicationFactor);
             sizes[p] = all.get(p).bytes();
             exclude(p, all.get(p).offline());
+            exclude(p, all.get(p).unfit());
         }
         int slots = firstSlot[all.size()];
         origins = new int[firstOrigin[all.size()]];

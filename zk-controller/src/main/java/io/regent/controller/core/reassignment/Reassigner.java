@@ -13,6 +13,7 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TieredPlacement;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.FormerOrdersZnode;
 import java.util.HashMap;
@@ -53,7 +54,7 @@ public final class Reassigner {
     public Outcome alter(PartitionId partition, Optional<Replicas> target) {
         Assignment current = now.assignment(partition);
         Outcome outcome =
-                target.map(replicas -> checkTarget(now, current, replicas)).orElseGet(() -> checkCancel(partition));
+                target.map(replicas -> checkTarget(now, partition, replicas)).orElseGet(() -> checkCancel(partition));
         Replicas former = formerOrder(partition, current);
         Assignment next = current.reassignTo(target.orElse(former));
         if (outcome.isOk()) {
@@ -154,7 +155,8 @@ public final class Reassigner {
         return true;
     }
 
-    private static Outcome checkTarget(ClusterImage now, Assignment current, Replicas target) {
+    private static Outcome checkTarget(ClusterImage now, PartitionId partition, Replicas target) {
+        Assignment current = now.assignment(partition);
         if (target.isEmpty()) {
             return invalid("Empty replica list specified in partition reassignment.");
         }
@@ -164,10 +166,10 @@ public final class Reassigner {
         if (target.stream().anyMatch(id -> id < 0)) {
             return invalid("Invalid broker id in replica list: " + target + ".");
         }
-        Optional<String> drained =
-                ReplicaLists.faultOfDrained(target.without(current.replicas()).toList().stream(), now);
-        if (drained.isPresent()) {
-            return invalid(drained.get());
+        Optional<String> fault = ReplicaLists.faultOfNewReplicas(
+                target.without(current.replicas()).toList(), now, TieredPlacement.unfitBrokers(now, partition));
+        if (fault.isPresent()) {
+            return invalid(fault.get());
         }
         Replicas dead = current.reassignTo(target).adding().filter(id -> !now.isLive(id));
         return dead.isEmpty()

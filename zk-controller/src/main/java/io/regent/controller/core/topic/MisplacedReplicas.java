@@ -6,6 +6,8 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TieredPlacement;
+import io.regent.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,7 +17,8 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * Moves replicas of new partitions away from a controller-only node and from drained brokers. Pure.
+ * Moves replicas of new partitions away from a controller-only node, from drained brokers, and from Regent's brokers if
+ * the topic is tiered. Pure.
  *
  * <p>UpdateMetadata names that node among the live brokers, as brokers look up their controller there. A Kafka broker
  * that creates a topic by itself (on a client's first use, or that of the offsets) may place replicas on any broker it
@@ -30,36 +33,41 @@ public record MisplacedReplicas(OptionalInt controllerOnlyNode) {
      * data.
      *
      * @param image has the live brokers
+     * @param topic the topic of the partition, which the image may still lack
      */
-    public void move(DecisionBuilder builder, ClusterImage image, PartitionId partition) {
+    public void move(DecisionBuilder builder, ClusterImage image, PartitionId partition, TopicImage topic) {
         Replicas placed = builder.assignment(partition).replicas();
         if (builder.state(partition).exists()
                 || builder.state(partition).isUnreadable()
                 || builder.edit().isBeingDeleted(partition.topic())) {
             return;
         }
+        Replicas unfit = TieredPlacement.unfitBrokers(image, topic.config());
         placed.stream()
-                .filter(id -> isControllerOnly(id) || image.marks().isDrained(id))
-                .forEach(id -> replace(builder, image, partition, id));
+                .filter(id -> isControllerOnly(id) || image.marks().isDrained(id) || unfit.contains(id))
+                .forEach(id -> replace(builder, image, partition, id, unfit));
     }
 
     private boolean isControllerOnly(int id) {
         return controllerOnlyNode.equals(OptionalInt.of(id));
     }
 
-    /** Without a substitute the replica stays on a drained broker, which can at least store it. */
-    private void replace(DecisionBuilder builder, ClusterImage image, PartitionId partition, int unfit) {
+    /** Without a substitute the replica stays on its broker, so that the replication factor is kept. */
+    private void replace(
+            DecisionBuilder builder, ClusterImage image, PartitionId partition, int misplaced, Replicas unfit) {
         Replicas placed = builder.assignment(partition).replicas();
-        List<Integer> free = substitutes(Placement.candidates(image), placed);
+        List<Integer> free = substitutes(Placement.candidates(image, unfit), placed);
         Replicas moved = free.isEmpty()
-                ? placed.filter(id -> id != unfit || !isControllerOnly(id))
+                ? placed.filter(id -> id != misplaced || !isControllerOnly(id))
                 : Replicas.of(placed.stream()
-                        .map(id -> id == unfit ? free.get(partition.partition() % free.size()) : id)
+                        .map(id -> id == misplaced ? free.get(partition.partition() % free.size()) : id)
                         .toArray());
         if (!moved.isEmpty() && !moved.equals(placed)) {
             builder.edit().setAssignment(partition, Assignment.of(moved));
-            builder.warn("partition " + partition + " was placed on node " + unfit
-                    + (isControllerOnly(unfit) ? ", which is a controller-only node" : ", which is drained")
+            builder.warn("partition " + partition + " was placed on node " + misplaced
+                    + (isControllerOnly(misplaced)
+                            ? ", which is a controller-only node"
+                            : unfit.contains(misplaced) ? ", which lacks tiered storage" : ", which is drained")
                     + "; its replicas are now " + moved);
         }
     }

@@ -14,6 +14,7 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TieredPlacement;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.TopicZnode;
 import java.util.ArrayList;
@@ -89,8 +90,9 @@ public record PartitionCreation(Term term) {
 
     private static Outcome checkAssignments(ClusterImage now, TopicImage topic, MorePartitions more) {
         int replicationFactor = topic.assignment(0).replicas().size();
+        Replicas unfit = TieredPlacement.unfitBrokers(now, topic.config());
         if (more.assignments().isEmpty()) {
-            return Placement.shortage(now, replicationFactor)
+            return Placement.shortage(now, unfit, replicationFactor)
                     .map(shortage -> refuse(ErrorCode.INVALID_REPLICATION_FACTOR, shortage))
                     .orElse(Outcome.OK);
         }
@@ -102,7 +104,7 @@ public record PartitionCreation(Term term) {
                     "Increasing the number of partitions by " + increment + " but " + lists.size()
                             + " assignments provided.");
         }
-        return ReplicaLists.faultOfAdded(lists, replicationFactor, now)
+        return ReplicaLists.faultOfAdded(lists, replicationFactor, now, unfit)
                 .map(fault -> refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, fault))
                 .orElse(Outcome.OK);
     }
@@ -112,7 +114,7 @@ public record PartitionCreation(Term term) {
         if (more.assignments().isPresent()) {
             return more.assignments().get().stream().map(Replicas::of).toList();
         }
-        return Placement.on(Placement.candidates(now))
+        return Placement.on(Placement.candidates(now, TieredPlacement.unfitBrokers(now, topic.config())))
                 .extend(
                         topic.partitionCount(),
                         more.totalCount() - topic.partitionCount(),

@@ -3,6 +3,7 @@ package io.regent.controller.core.topic;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TieredPlacement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -30,22 +31,25 @@ final class Placement {
         this.rackCount = new HashSet<>(racks.values()).size();
     }
 
-    /** The brokers that may get new replicas. */
-    static List<BrokerRegistration> candidates(ClusterImage image) {
+    /** The brokers that may get new replicas, apart from those that are unfit for the topic. */
+    static List<BrokerRegistration> candidates(ClusterImage image, Replicas unfit) {
         return image.brokers().values().stream()
-                .filter(broker -> !image.marks().isDrained(broker.id()))
+                .filter(broker -> !image.marks().isDrained(broker.id()) && !unfit.contains(broker.id()))
                 .toList();
     }
 
     /** Why so many replicas cannot be placed; empty if they can. */
-    static Optional<String> shortage(ClusterImage image, int replicationFactor) {
-        int available = candidates(image).size();
+    static Optional<String> shortage(ClusterImage image, Replicas unfit, int replicationFactor) {
+        int available = candidates(image, unfit).size();
         List<Integer> drained =
                 image.marks().drained().stream().filter(image::isLive).toList();
         return replicationFactor <= available
                 ? Optional.empty()
                 : Optional.of("Replication factor: " + replicationFactor + " larger than available brokers: "
-                        + available + "." + (drained.isEmpty() ? "" : " Brokers " + drained + " are drained."));
+                        + available + "." + (drained.isEmpty() ? "" : " Brokers " + drained + " are drained.")
+                        + (unfit.isEmpty()
+                                ? ""
+                                : " Only Kafka's brokers count, because " + TieredPlacement.reason(unfit) + "."));
     }
 
     /** Places on these brokers; racks count only when each of them has one. */

@@ -2,6 +2,7 @@ package io.regent.controller.core.topic;
 
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TieredPlacement;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -14,9 +15,10 @@ public final class ReplicaLists {
 
     /** Why these lists cannot be the replicas of a new topic; empty when they can: offline brokers are allowed. */
     static Optional<String> faultOfNewTopic(
-            Collection<List<Integer>> lists, int replicationFactor, ClusterImage image) {
+            Collection<List<Integer>> lists, int replicationFactor, ClusterImage image, Replicas unfit) {
         return faultOfShape(lists, replicationFactor)
-                .or(() -> faultOfDrained(lists.stream().flatMap(List::stream), image))
+                .or(() ->
+                        faultOfNewReplicas(lists.stream().flatMap(List::stream).toList(), image, unfit))
                 .or(() -> lists.stream()
                         .filter(list -> list.stream().noneMatch(image::isLive))
                         .findFirst()
@@ -24,9 +26,11 @@ public final class ReplicaLists {
     }
 
     /** Why these lists cannot be the replicas of partitions that are added to a topic; empty when they can. */
-    static Optional<String> faultOfAdded(Collection<List<Integer>> lists, int replicationFactor, ClusterImage image) {
+    static Optional<String> faultOfAdded(
+            Collection<List<Integer>> lists, int replicationFactor, ClusterImage image, Replicas unfit) {
         return faultOfShape(lists, replicationFactor)
-                .or(() -> faultOfDrained(lists.stream().flatMap(List::stream), image))
+                .or(() ->
+                        faultOfNewReplicas(lists.stream().flatMap(List::stream).toList(), image, unfit))
                 .or(() -> lists.stream()
                         .flatMap(List::stream)
                         .filter(id -> !image.isLive(id))
@@ -34,8 +38,15 @@ public final class ReplicaLists {
                         .map(id -> "Unknown broker " + id + " in replica assignment."));
     }
 
-    /** Why one of these brokers cannot get a new replica; empty unless it is drained. */
-    public static Optional<String> faultOfDrained(Stream<Integer> brokers, ClusterImage image) {
+    /** Why one of these brokers cannot get a new replica; empty unless it is drained, or unfit for the topic. */
+    public static Optional<String> faultOfNewReplicas(List<Integer> brokers, ClusterImage image, Replicas unfit) {
+        Replicas refused = unfit.filter(brokers::contains);
+        return refused.isEmpty()
+                ? faultOfDrained(brokers.stream(), image)
+                : Optional.of("Choose only Kafka's brokers, because " + TieredPlacement.reason(refused) + ".");
+    }
+
+    private static Optional<String> faultOfDrained(Stream<Integer> brokers, ClusterImage image) {
         return brokers.filter(image.marks()::isDrained)
                 .findFirst()
                 .map(id -> "Broker " + id + " is drained and gets no new replicas; 'regent replicas release " + id

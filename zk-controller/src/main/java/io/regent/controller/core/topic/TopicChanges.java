@@ -157,7 +157,7 @@ public record TopicChanges(ControllerSettings settings, Term term, MisplacedRepl
         for (int number = 0; number < topic.partitionCount(); number++) {
             if (!topic.state(number).exists()) {
                 PartitionId partition = new PartitionId(topic.name(), number);
-                misplacement.move(builder, now, partition);
+                misplacement.move(builder, now, partition, topic);
                 decider.decide(partition);
             }
         }

@@ -16,6 +16,8 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
+import io.regent.metadata.TieredPlacement;
+import io.regent.metadata.TieredTopics;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.ConfigZnode;
@@ -92,6 +94,10 @@ public record TopicCreation(ControllerSettings settings, Term term, OptionalInt 
         if (refusal.isPresent()) {
             return refusal.get();
         }
+        // A cluster without tiered storage must refuse the setting, and not report a shortage of brokers.
+        if (TieredTopics.isTiered(topic.config()) && !topic.configOutcome().isOk()) {
+            return new Plan(topic.configOutcome(), List.of());
+        }
         Plan plan = topic.assignments().isEmpty() ? placed(now, topic) : chosen(now, topic);
         if (!plan.outcome().isOk()) {
             return plan;
@@ -140,9 +146,10 @@ public record TopicCreation(ControllerSettings settings, Term term, OptionalInt 
         if (replicationFactor <= 0) {
             return Plan.refused(ErrorCode.INVALID_REPLICATION_FACTOR, "Replication factor must be larger than 0.");
         }
-        return Placement.shortage(now, replicationFactor)
+        Replicas unfit = TieredPlacement.unfitBrokers(now, topic.config());
+        return Placement.shortage(now, unfit, replicationFactor)
                 .map(shortage -> Plan.refused(ErrorCode.INVALID_REPLICATION_FACTOR, shortage))
-                .orElseGet(() -> Plan.of(Placement.on(Placement.candidates(now))
+                .orElseGet(() -> Plan.of(Placement.on(Placement.candidates(now, unfit))
                         .place(partitions, replicationFactor, topic.random().placementSeed())));
     }
 
@@ -167,7 +174,11 @@ public record TopicCreation(ControllerSettings settings, Term term, OptionalInt 
                     "Node " + unregistered.getAsInt() + " is a controller-only node and cannot host replicas.");
         }
         int replicationFactor = topic.assignments().get(0).size();
-        return ReplicaLists.faultOfNewTopic(topic.assignments().values(), replicationFactor, now)
+        return ReplicaLists.faultOfNewTopic(
+                        topic.assignments().values(),
+                        replicationFactor,
+                        now,
+                        TieredPlacement.unfitBrokers(now, topic.config()))
                 .map(fault -> Plan.refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, fault))
                 .orElseGet(() -> Plan.of(
                         topic.assignments().values().stream().map(Replicas::of).toList()));

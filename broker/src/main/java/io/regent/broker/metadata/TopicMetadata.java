@@ -1,5 +1,6 @@
 package io.regent.broker.metadata;
 
+import io.regent.metadata.TieredTopics;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Objects;
@@ -59,8 +60,9 @@ public final class TopicMetadata {
         return id;
     }
 
+    /** Whether commands hide and protect the topic. In the protocol, the index of remote segments is not internal. */
     public boolean isInternal() {
-        return Topic.isInternal(name);
+        return Topic.isInternal(name) || name.equals(TieredTopics.METADATA_TOPIC);
     }
 
     /** The fewest replicas of any partition, since one that is being reassigned has more. */

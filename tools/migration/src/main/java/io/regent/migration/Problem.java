@@ -206,6 +206,10 @@ public enum Problem {
             Level.WARNING,
             "These logs have records in a format from before Kafka 0.11, which Kafka 4 reads but no longer writes",
             "Check that all their clients are from Kafka 2.1 or newer."),
+    TIERED_RETENTION(
+            Level.WARNING,
+            "These tiered topics take their retention time from the properties, and the disks cannot show whether it keeps their offloaded records",
+            "Check that the broker has run with that time, or give it with --set log.retention.ms."),
     NEW_TOPIC(Level.WARNING, "These topics are not in the export", "Nothing is to be done if they were created since."),
     OUTPUT_KEPT(
             Level.WARNING,

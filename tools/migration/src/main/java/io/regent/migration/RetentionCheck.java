@@ -4,12 +4,14 @@ import com.google.common.collect.Maps;
 import io.regent.admin.disk.BrokerProperties;
 import io.regent.admin.disk.DurableFiles;
 import io.regent.admin.disk.LogFiles;
+import io.regent.metadata.TieredTopics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -19,7 +21,8 @@ import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 /**
  * Notices properties with a shorter retention time than the broker has run with, as after a forgotten
  * {@code --override}. Kafka 4 would delete the older records 30 s after its start. The evidence is a segment that the
- * broker has kept although, by these properties, it had expired long before. It only reads; one thread.
+ * broker has kept although, by these properties, it had expired long before. It also notices properties that would lose
+ * offloaded records. It only reads; one thread.
  */
 public final class RetentionCheck {
     private static final String RETENTION = "log.retention.ms";
@@ -44,10 +47,21 @@ public final class RetentionCheck {
     }
 
     public void run(Map<TopicPartition, Path> logs, StepReport report) {
+        List<String> tiered = logs.keySet().stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .filter(topic -> TieredTopics.isTiered(topics.getOrDefault(topic, Map.of())))
+                .toList();
+        if (!Boolean.parseBoolean(inForce(TieredTopics.BROKER_KEY, "false").strip())) {
+            tiered.forEach(topic -> report.add(
+                    Problem.SETTING_INVALID,
+                    TieredTopics.BROKER_KEY + " (it must be true, or " + topic + " loses its offloaded records)"));
+        }
         Duration retention = old.retention();
         if (retention.isNegative() || overriding.containsKey(RETENTION)) {
             return;
         }
+        tiered.stream().filter(this::expiresByDefault).forEach(topic -> report.add(Problem.TIERED_RETENTION, topic));
         Maps.filterKeys(logs, partition -> expiresByDefault(partition.topic())).forEach((partition, log) -> {
             try {
                 if (beginsBefore(
@@ -60,9 +74,13 @@ public final class RetentionCheck {
         });
     }
 
+    private String inForce(String key, String otherwise) {
+        return overriding.getOrDefault(key, old.resolved().getOrDefault(key, otherwise));
+    }
+
     private boolean expiresByDefault(String topic) {
         Map<String, String> own = topics.getOrDefault(topic, Map.of());
-        String defaultPolicy = overriding.getOrDefault(POLICY, old.resolved().getOrDefault(POLICY, "delete"));
+        String defaultPolicy = inForce(POLICY, "delete");
         return !own.containsKey("retention.ms")
                 && Kafka4Keys.list(own.getOrDefault("cleanup.policy", defaultPolicy))
                         .contains("delete");

@@ -128,7 +128,10 @@ public final class ModelZooKeeper {
                         topic.isUnreadable()
                                 ? new Node(GARBAGE, found.version())
                                 : Node.of(TopicZnode.encode(found.id(), assignments(found)), found.version())));
-topic.found().filter(found -> !found.config().isEmpty()).ifPresent(found -> nodes.put(ConfigZnode.topicPath(found.name()), Node.of(ConfigZnode.encode(found.config()), 0)));
+        topic.found()
+                .filter(found -> !found.config().isEmpty())
+                .ifPresent(found ->
+                        nodes.put(ConfigZnode.topicPath(found.name()), Node.of(ConfigZnode.encode(found.config()), 0)));
     }
 
     private static Assignment[] assignments(TopicImage topic) {

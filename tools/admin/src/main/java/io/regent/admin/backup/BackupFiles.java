@@ -25,7 +25,7 @@ import java.util.zip.GZIPOutputStream;
 public final class BackupFiles {
     private static final String BACKUP = "backup";
     private static final String LISTING = "listing";
-    private static final Map<String, Integer> FORMATS = Map.of(BACKUP, 1, LISTING, 2);
+    private static final Map<String, Integer> FORMATS = Map.of(BACKUP, 1, LISTING, 3);
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 

@@ -40,6 +40,10 @@ public record Listing(
         properties = Objects.requireNonNullElse(properties, Map.of());
     }
 
+    public boolean hasOffloadedRecords(String topic) {
+        return logs.stream().anyMatch(log -> log.offloaded() && log.topic().equals(topic));
+    }
+
     boolean has(String flag) {
         return Boolean.parseBoolean(properties.get(flag));
     }
@@ -70,6 +74,7 @@ public record Listing(
      * @param compacted whether the cleaner has worked on the log
      * @param startOffset 0 in format 1
      * @param epochs in the order of the log; empty in format 1
+     * @param offloaded whether its first records are only in the remote store of tiered storage; false before format 3
      */
     public record Log(
             String topic,
@@ -81,7 +86,8 @@ public record Listing(
             long keptBytes,
             boolean compacted,
             long startOffset,
-            List<Epoch> epochs) {
+            List<Epoch> epochs,
+            boolean offloaded) {
         public Log {
             epochs = Objects.requireNonNullElse(epochs, List.of());
         }

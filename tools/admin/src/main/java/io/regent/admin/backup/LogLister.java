@@ -11,6 +11,7 @@ import io.regent.admin.output.ProgressLine;
 import io.regent.broker.log.LogDirNames;
 import io.regent.broker.log.directory.DirectoryIdentity;
 import io.regent.broker.log.directory.OffsetCheckpointFile;
+import io.regent.metadata.TieredTopics;
 import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.zk.client.ZkSettings;
 import java.io.File;
@@ -33,8 +34,10 @@ public final class LogLister {
     private final Map<TopicPartition, Listing.Log> logs = new LinkedHashMap<>();
     private final Map<TopicPartition, Path> futures = new LinkedHashMap<>();
     private final ProgressLine progress;
+    private final boolean hasTieredStorage;
 
-    private LogLister(Output output) {
+    private LogLister(Output output, boolean hasTieredStorage) {
+        this.hasTieredStorage = hasTieredStorage;
         this.progress = new ProgressLine(output);
     }
 
@@ -48,7 +51,7 @@ public final class LogLister {
         }
         String clusterId = restore.hasBackup() ? restore.clusterId() : storedClusterId(broker);
         int id = identify(broker, clusterId);
-        LogLister lister = new LogLister(output);
+        LogLister lister = new LogLister(output, (Boolean) broker.value(TieredTopics.BROKER_KEY));
         try (DirectoryLocks locks = new DirectoryLocks()) {
             locks.take(broker.logDirs(), used -> {
                 throw new CommandFailure(used + " is in use; stop broker " + id + " first");
@@ -151,7 +154,8 @@ public final class LogLister {
                                 starts.getOrDefault(partition, 0L),
                                 flushed.getOrDefault(partition, 0L),
                                 lastRunMs,
-                                cleaned.containsKey(partition)));
+                                cleaned.containsKey(partition),
+                                hasTieredStorage));
             }
         }
     }
@@ -162,14 +166,23 @@ public final class LogLister {
             long storedStart,
             long recoveryPoint,
             long lastRunMs,
-            boolean compacted) {
+            boolean compacted,
+            boolean hasTieredStorage) {
         try {
             Topic.validate(partition.topic());
             List<Path> segments = LogFiles.segments(log);
             LogTail tail = LogTail.read(segments, recoveryPoint);
             boolean isEmpty = segments.isEmpty() || tail.endOffset() == 0 || Files.size(segments.getFirst()) == 0;
             long firstOffset = segments.isEmpty() ? 0 : LogTail.baseOffset(segments.getFirst());
-            long start = Math.min(Math.max(storedStart, firstOffset), tail.endOffset());
+            // Kafka drops the epochs of deleted records at once, but keeps those of offloaded ones. The stored start
+            // alone
+            // cannot tell these apart, since it may be outdated or missing after a crash.
+            long firstKnown = hasTieredStorage && !compacted
+                    ? LogFiles.epochs(log).stream()
+                            .mapToLong(entry -> entry.startOffset)
+                            .reduce(firstOffset, Math::min)
+                    : firstOffset;
+            long start = Math.min(Math.max(storedStart, firstKnown), tail.endOffset());
             return new Listing.Log(
                     partition.topic(),
                     partition.partition(),
@@ -183,7 +196,8 @@ public final class LogLister {
                             .sum(),
                     compacted,
                     start,
-                    EpochReader.read(log, recoveryPoint, start, tail.endOffset()));
+                    EpochReader.read(log, recoveryPoint, start, tail.endOffset()),
+                    /* offloaded= */ start < firstOffset);
         } catch (IOException e) {
             throw new CommandFailure("cannot read " + log + ": " + DurableFiles.reason(e), e);
         } catch (KafkaException | IllegalArgumentException e) {

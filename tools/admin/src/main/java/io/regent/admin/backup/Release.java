@@ -1,6 +1,7 @@
 package io.regent.admin.backup;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.topics.RetentionLoss;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.HoldZnode;
@@ -70,6 +71,18 @@ public record Release(String topic, Map<String, String> saved, Map<String, Strin
             }
         }
         return releases;
+    }
+
+    /**
+     * The disks cannot show whether the backup's retention fits offloaded records, so the operator has to accept their
+     * loss.
+     */
+    public Release guardingOffloaded(List<Listing> listings, Map<String, RetentionLoss> losses, Set<String> accepted) {
+        boolean isAtRisk = losses.containsKey(topic)
+                && losses.get(topic).records().orElse(0) > 0
+                && !accepted.contains(topic)
+                && listings.stream().anyMatch(listing -> listing.hasOffloadedRecords(topic));
+        return isAtRisk ? withObstacle("it has offloaded records that these settings may not keep") : this;
     }
 
     public Release withObstacle(String obstacle) {

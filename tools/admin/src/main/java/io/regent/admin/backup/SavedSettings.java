@@ -1,6 +1,7 @@
 package io.regent.admin.backup;
 
 import com.google.common.primitives.Longs;
+import io.regent.metadata.TieredTopics;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.ConfigZnode;
 import java.time.Duration;
@@ -26,6 +27,15 @@ record SavedSettings(Map<String, String> overrides, List<String> doubts) {
 
     private static final int INTERNAL_SEGMENT_BYTES = 104_857_600;
 
+    /** The index of remote segments must not expire, because Kafka cannot find a segment without it. */
+    private static final Map<String, String> KEEP_EVERYTHING = Map.of(
+            TopicConfig.CLEANUP_POLICY_CONFIG,
+            TopicConfig.CLEANUP_POLICY_DELETE,
+            TopicConfig.RETENTION_MS_CONFIG,
+            "-1",
+            TopicConfig.RETENTION_BYTES_CONFIG,
+            "-1");
+
     /** Whether the backup knows the topic with this id. If either lacks an id, the name has to suffice. */
     static boolean isSameTopic(ZnodeTree saved, String topic, TopicId id) {
         TopicId savedId = saved.topicId(topic);
@@ -33,8 +43,37 @@ record SavedSettings(Map<String, String> overrides, List<String> doubts) {
     }
 
     static SavedSettings of(ZnodeTree saved, String topic, TopicId id, List<Replica> replicas) {
+        SavedSettings settings = ofLocalLogs(saved, topic, id, replicas);
+        return replicas.stream().anyMatch(replica -> replica.log().offloaded())
+                ? settings.tiered(saved, replicas)
+                : settings;
+    }
+
+    /** Kafka gives up the offloaded records of a log that it opens without tiering, or with compaction. */
+    private SavedSettings tiered(ZnodeTree saved, List<Replica> replicas) {
+        Map<String, String> needed = new TreeMap<>();
+        if (!TieredTopics.isTiered(overrides)) {
+            needed.put(TieredTopics.KEY, "true");
+        }
+        if (replicas.stream()
+                .map(replica -> effective(saved, overrides, replica.listing()).get(TopicConfig.CLEANUP_POLICY_CONFIG))
+                .anyMatch(policy -> policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT))) {
+            needed.put(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE);
+        }
+        Map<String, String> config = new TreeMap<>(overrides);
+        config.putAll(needed);
+        List<String> all = new ArrayList<>(doubts);
+        needed.forEach((key, value) ->
+                all.add("the restore gives it " + key + "=" + value + ", since it has offloaded records"));
+        return new SavedSettings(config, all);
+    }
+
+    private static SavedSettings ofLocalLogs(ZnodeTree saved, String topic, TopicId id, List<Replica> replicas) {
         Optional<Map<String, String>> known =
                 HoldOverrides.underlying(saved, topic).filter(config -> isSameTopic(saved, topic, id));
+        if (known.isEmpty() && topic.equals(TieredTopics.METADATA_TOPIC)) {
+            return new SavedSettings(KEEP_EVERYTHING, List.of());
+        }
         if (known.isEmpty()) {
             boolean wasCompacted =
                     replicas.stream().anyMatch(replica -> replica.log().compacted());

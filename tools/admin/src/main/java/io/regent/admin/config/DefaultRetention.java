@@ -10,6 +10,7 @@ import io.regent.admin.topics.LossCounter;
 import io.regent.admin.topics.RetentionLoss;
 import io.regent.admin.topics.TopicSettings;
 import io.regent.broker.metadata.TopicMetadata;
+import io.regent.metadata.TieredTopics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.server.config.ConfigSynonym;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 
@@ -29,7 +31,16 @@ final class DefaultRetention {
     private DefaultRetention() {}
 
     /** What a broker gives the topics without a value of their own, by the names of a topic's settings. */
-    private record Defaults(Map<String, String> before, Map<String, String> after) {}
+    private record Defaults(Map<String, String> before, Map<String, String> after) {
+        boolean beginsCompaction() {
+            return !compacts(before) && compacts(after);
+        }
+
+        private static boolean compacts(Map<String, String> values) {
+            return values.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
+                    .contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+        }
+    }
 
     static boolean dependsOn(Set<String> brokerKeys) {
         return RetentionLoss.KEYS.stream()
@@ -37,7 +48,12 @@ final class DefaultRetention {
                 .anyMatch(brokerKeys::contains);
     }
 
-    /** The topics that may lose records, by name. */
+    /**
+     * The topics that may lose records, by name.
+     *
+     * @throws CommandFailure if a tiered topic would become compacted. Kafka accepts such a default, and then treats
+     *     the topic as if it had no offloaded records
+     */
     static Map<String, RetentionLoss> losses(ClusterClient cluster, SettingEdits edits) {
         Map<Integer, Defaults> byBroker = new HashMap<>();
         edits.reached()
@@ -52,9 +68,15 @@ final class DefaultRetention {
         var configs = TopicSettings.readAll(cluster, Lists.transform(topics, TopicMetadata::name));
         LossCounter counter = new LossCounter(cluster);
         Map<String, RetentionLoss> losses = new TreeMap<>();
+        Set<String> untiered = new TreeSet<>();
         for (TopicMetadata topic : topics) {
             try {
                 Map<String, String> own = ownValues(configs.apply(topic.name()));
+                if (TieredTopics.isTiered(own)
+                        && !own.containsKey(TopicConfig.CLEANUP_POLICY_CONFIG)
+                        && byBroker.values().stream().anyMatch(Defaults::beginsCompaction)) {
+                    untiered.add(topic.name());
+                }
                 Set<Integer> brokers = brokersOf(topic, edits);
                 for (Defaults defaults :
                         Maps.filterKeys(byBroker, brokers::contains).values()) {
@@ -72,6 +94,11 @@ final class DefaultRetention {
             } catch (CommandFailure e) {
                 counter.addUnknown(topic.name(), e.getMessage());
             }
+        }
+        if (!untiered.isEmpty()) {
+            throw new CommandFailure(
+                    "compaction would end the tiered storage of " + String.join(", ", untiered)
+                            + " and lose the offloaded records, so nothing was changed; first give each of these topics cleanup.policy=delete");
         }
         // A value that is set reaches a silent broker too, so the count also holds there. What a deletion uncovers
         // there is unknown.

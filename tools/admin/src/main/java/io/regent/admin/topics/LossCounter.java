@@ -6,15 +6,19 @@ import io.regent.admin.reading.Disks;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.TieredTopics;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
@@ -25,6 +29,7 @@ public final class LossCounter {
     private final ClusterClient cluster;
     private final Map<String, List<TopicPartition>> partitions = new HashMap<>();
     private final Map<String, Retention> lowered = new HashMap<>();
+    private final Set<String> tiered = new HashSet<>();
     private final Map<String, RetentionLoss> losses = new TreeMap<>();
 
     public LossCounter(ClusterClient cluster) {
@@ -40,13 +45,16 @@ public final class LossCounter {
      */
     public void add(TopicMetadata topic, Config current, Map<String, String> changed) {
         Retention limits = Retention.of(current, changed).loweredFrom(Retention.of(current, Map.of()));
-        if (topic.isInternal()) {
+        if (Topic.isInternal(topic.name())) {
             // Coordinators need only the last record of each key.
             limits = limits.withoutCompaction();
         }
         if (!limits.equals(Retention.EVERYTHING)) {
             partitions.put(topic.name(), topic.partitionIds().toList());
             lowered.merge(topic.name(), limits, Retention::strictest);
+            if (TopicSettings.isTiered(current)) {
+                tiered.add(topic.name());
+            }
             if (!topic.partitions().allMatch(PartitionMetadata::hasLeader)) {
                 addUnknown(topic.name(), "a partition has no leader");
             }
@@ -73,6 +81,12 @@ public final class LossCounter {
         ask(limits -> true, wanted -> OffsetReader.counts(cluster, wanted, this::oldestKept))
                 .ifPresent(counts -> lowered.keySet()
                         .forEach(name -> losses.computeIfAbsent(name, topic -> loss(topic, counts, sizes))));
+        losses.computeIfPresent(
+                TieredTopics.METADATA_TOPIC,
+                (name, loss) -> new RetentionLoss(
+                        loss.records(),
+                        loss.text()
+                                + "; they are the index of tiered storage, without which the offloaded records of other topics are lost"));
         return losses;
     }
 
@@ -97,7 +111,7 @@ public final class LossCounter {
                 : Math.max(0, System.currentTimeMillis() - ms);
     }
 
-    /** The size of each partition's largest replica. */
+    /** The size of each partition's largest replica, with an estimate for its offloaded records. */
     private Map<TopicPartition, Long> sizes(List<TopicPartition> wanted) {
         List<PartitionId> ids = wanted.stream()
                 .map(each -> new PartitionId(each.topic(), each.partition()))
@@ -111,7 +125,29 @@ public final class LossCounter {
                     .forEach(
                             (id, size) -> sizes.merge(new TopicPartition(id.topic(), id.partition()), size, Math::max));
         }
+        List<TopicPartition> offloading =
+                wanted.stream().filter(each -> tiered.contains(each.topic())).toList();
+        if (!offloading.isEmpty()) {
+            var offloaded =
+                    OffsetReader.counts(cluster, offloading, any -> ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP);
+            offloading.forEach(partition -> sizes.computeIfPresent(
+                    partition, (same, localBytes) -> wholeBytes(localBytes, offloaded.apply(partition))));
+        }
         return sizes;
+    }
+
+    /**
+     * Brokers report only local bytes, but {@code retention.bytes} limits the whole log. Without a local record to
+     * judge by, the offloaded ones may have any size.
+     *
+     * @param records whose older ones are only in the remote store
+     */
+    static long wholeBytes(long localBytes, OffsetReader.Counts records) {
+        if (records.older() == 0) {
+            return localBytes;
+        }
+        long local = records.all() - records.older();
+        return local == 0 ? Long.MAX_VALUE : (long) ((double) localBytes * records.all() / local);
     }
 
     private RetentionLoss loss(

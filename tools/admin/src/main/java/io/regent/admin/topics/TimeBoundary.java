@@ -68,6 +68,13 @@ public final class TimeBoundary {
         return firstNewer() < claimed || (firstUndated.isPresent() && !hasOlder);
     }
 
+    /**
+     * Whether an older record was seen, and no newer one before the offset at which the leader has put the boundary.
+     */
+    boolean confirms(long claimed) {
+        return hasOlder && firstNewer() >= claimed;
+    }
+
     List<String> warnings(TopicPartition partition, Instant now) {
         List<String> warnings = new ArrayList<>();
         firstUndated.ifPresent(offset -> warnings.add(partition + " has records without a timestamp, as at offset "

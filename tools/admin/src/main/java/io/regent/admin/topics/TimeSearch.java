@@ -3,6 +3,7 @@ package io.regent.admin.topics;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.Output;
 import java.time.Duration;
@@ -26,9 +27,12 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * <p>A leader's own search is not enough. It passes over records without a timestamp, trusts the headers of batches,
  * and stops at the markers of transactions. Kafka also searches only the first segment that has held a newer record,
  * and finds nothing if that record is deleted. So {@link #find} takes the leader's result as a place to start reading,
- * and {@link #proveOlder} does not use it at all.
+ * and {@link #proveOlder} uses it only for offloaded records, which it would otherwise have to download.
  */
 public final class TimeSearch {
+    /** How many offsets before the leader's result are read from a remote store. Some may be transaction markers. */
+    private static final int REMOTE_WINDOW = 10;
+
     private final ClusterClient cluster;
     private final Duration timeout;
     private final Consumer<String> warn;
@@ -41,22 +45,15 @@ public final class TimeSearch {
     }
 
     /**
-     * For each log, the offset before which every record has been read and is older than this time.
+     * For each log, the offset before which every record is older than this time. Each local one has been read.
      *
      * @throws CommandFailure if the age of one of those records is unknown
      */
     public Map<TopicPartition, Long> proveOlder(LogRanges logs, Instant time) {
-        Map<TopicPartition, TimeBoundary> found = boundaries(logs.ends(), time);
+        Map<TopicPartition, TimeBoundary> found;
         try (TimestampReader reader = new TimestampReader(cluster, timeout, warn)) {
-            reader.read(logs.starts(), logs.ends(), (partition, offset, timestampMs) -> {
-                boolean continues = found.get(partition).add(offset, timestampMs);
-                if (found.get(partition).firstUndated().isPresent()) {
-                    throw new CommandFailure(
-                            "the record at offset " + offset + " of " + partition
-                                    + " has no timestamp, so its age is unknown and nothing was deleted; give an offset instead of a time");
-                }
-                return continues;
-            });
+            Map<TopicPartition, Long> claimed = offloadedClaims(reader, logs, time);
+            found = prove(logs, time, claimed, reader::read, warn);
         } catch (TopicAuthorizationException e) {
             throw new CommandFailure(
                     "cannot prove that the records are older without the right READ on "
@@ -68,6 +65,62 @@ public final class TimeSearch {
         }
         report(found);
         return Maps.transformValues(found, TimeBoundary::firstNewer);
+    }
+
+    /** See {@link TimestampReader#read}. */
+    interface Records {
+        void read(Map<TopicPartition, Long> from, Map<TopicPartition, Long> ends, TimestampReader.Visitor visitor);
+    }
+
+    /** Reads each log from its start, unless its leader claims older records and the last few of them confirm that. */
+    static Map<TopicPartition, TimeBoundary> prove(
+            LogRanges logs, Instant time, Map<TopicPartition, Long> claimed, Records records, Consumer<String> warn) {
+        Map<TopicPartition, TimeBoundary> found = boundaries(logs.ends(), time);
+        TimestampReader.Visitor visitor = (partition, offset, timestampMs) -> {
+            boolean continues = found.get(partition).add(offset, timestampMs);
+            if (found.get(partition).firstUndated().isPresent()) {
+                throw new CommandFailure(
+                        "the record at offset " + offset + " of " + partition
+                                + " has no timestamp, so its age is unknown and nothing was deleted; give an offset instead of a time");
+            }
+            return continues;
+        };
+        Map<TopicPartition, Long> near = Maps.filterEntries(
+                Maps.transformValues(claimed, offset -> offset - REMOTE_WINDOW),
+                each -> each.getValue() > logs.starts().get(each.getKey()));
+        records.read(near, logs.ends(), visitor);
+        Set<TopicPartition> confirmed = Set.copyOf(
+                Sets.filter(near.keySet(), partition -> found.get(partition).confirms(claimed.get(partition))));
+        if (!confirmed.isEmpty()) {
+            warn.accept("the offloaded records of " + Units.count(confirmed.size(), "partition")
+                    + " are judged by the brokers' index, in which a record without a timestamp counts as older");
+        }
+        Map<TopicPartition, Long> rest = Maps.filterKeys(logs.starts(), partition -> !confirmed.contains(partition));
+        found.putAll(boundaries(Maps.filterKeys(logs.ends(), rest::containsKey), time));
+        records.read(rest, logs.ends(), visitor);
+        return found;
+    }
+
+    /** For each log with offloaded records, the offset before which its leader takes them all for older. */
+    private Map<TopicPartition, Long> offloadedClaims(TimestampReader reader, LogRanges logs, Instant time) {
+        var localStarts = cluster.admin()
+                .listOffsets(Maps.toMap(logs.starts().keySet(), partition -> OffsetSpec.earliestLocal()));
+        Map<TopicPartition, Long> claimed = new HashMap<>();
+        logs.starts().forEach((partition, start) -> {
+            // Brokers from before tiered storage do not support this query. Reading everything is always safe.
+            long localStart = localStarts
+                    .partitionResult(partition)
+                    .toCompletionStage()
+                    .handle((found, failure) -> failure == null ? found.offset() : start)
+                    .toCompletableFuture()
+                    .join();
+            if (localStart > start) {
+                claimed.put(partition, logs.nearest(partition, localStart));
+            }
+        });
+        reader.lookUp(claimed.keySet(), time)
+                .forEach((partition, offset) -> claimed.merge(partition, offset, Math::min));
+        return claimed;
     }
 
     /** Reads only around the time, unless a leader's result is in doubt. */

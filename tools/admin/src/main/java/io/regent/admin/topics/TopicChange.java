@@ -9,6 +9,7 @@ import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.Cells;
 import io.regent.admin.output.Document;
 import io.regent.broker.metadata.TopicMetadata;
+import io.regent.metadata.TieredTopics;
 import io.regent.metadata.znode.ClusterIdZnode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +55,10 @@ public record TopicChange(
         }
     }
 
-    /** @throws CommandFailure if a topic cannot have so many partitions, or a setting to remove is unknown */
+    /**
+     * @throws CommandFailure if a topic cannot have so many partitions, a setting to remove is unknown, or
+     *     {@link TieringSwitch} refuses
+     */
     public static List<TopicChange> plan(
             ClusterClient cluster,
             List<TopicMetadata> topics,
@@ -76,6 +80,10 @@ public record TopicChange(
                 setting.to()
                         .ifPresentOrElse(value -> changed.put(setting.key(), value), () -> removed.add(setting.key()));
             }
+            if (settings.stream().anyMatch(setting -> setting.key().equals(TieredTopics.KEY))
+                    && TopicSettings.isTiered(current) != TieredTopics.isTiered(changed)) {
+                TieringSwitch.requireHarmless(topic.name(), TieredTopics.isTiered(changed), holders(topic), brokers);
+            }
             TopicDefaults defaults = TopicDefaults.read(brokers, topic, removed);
             if (removed.stream().anyMatch(key -> RetentionLoss.KEYS.contains(key) || mayBeOfHold(current.get(key)))) {
                 defaults.failure().ifPresent(reason -> counter.addUnknown(topic.name(), reason));
@@ -85,6 +93,14 @@ public record TopicChange(
         }
         Map<String, RetentionLoss> losses = counter.count();
         return changes.stream().map(change -> change.withLossFrom(losses)).toList();
+    }
+
+    private static List<Integer> holders(TopicMetadata topic) {
+        return topic.partitions()
+                .flatMap(state -> state.replicas().stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private TopicChange withLossFrom(Map<String, RetentionLoss> losses) {
@@ -151,7 +167,7 @@ public record TopicChange(
                 .min()
                 .orElse(0);
         loss.map(RetentionLoss::text).ifPresent(warnings::add);
-        if (loss.isPresent() && topic.isInternal()) {
+        if (loss.isPresent() && Topic.isInternal(topic.name())) {
             warnings.add(topic.name()
                     + " is an internal topic, whose old records are still in use; if retention deletes them, "
                     + (topic.name().equals(Topic.GROUP_METADATA_TOPIC_NAME)

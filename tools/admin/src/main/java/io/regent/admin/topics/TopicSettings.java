@@ -6,6 +6,7 @@ import io.regent.admin.common.Nearest;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.Cells;
+import io.regent.metadata.TieredTopics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -48,6 +49,11 @@ public final class TopicSettings {
                     .join();
         }
         return topic -> cluster.await(results.get(resource(topic)), "read the settings of topic " + topic);
+    }
+
+    public static boolean isTiered(Config config) {
+        ConfigEntry entry = config.get(TieredTopics.KEY);
+        return entry != null && entry.value() != null && TieredTopics.isTiered(Map.of(entry.name(), entry.value()));
     }
 
     /** The end of the message of a failure, if its cause is that one of these keys is misspelled. */

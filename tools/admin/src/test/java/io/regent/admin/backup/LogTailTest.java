@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
@@ -42,6 +43,23 @@ class LogTailTest {
     void anEpochThatBeginsBeyondTheEndDoesNotCount() throws IOException {
         Files.writeString(log.resolve("leader-epoch-checkpoint"), "0\n3\n1 0\n2 5\n3 6\n");
         assertThat(LogFiles.lastEpoch(log, 5)).isEqualTo(2);
+    }
+
+    @Test
+    void onlyEpochsBeforeTheFirstSegmentOnATieredBrokerShowOffloadedRecords() throws IOException {
+        segment(40, batch(40, 2));
+        Files.writeString(log.resolve("leader-epoch-checkpoint"), "0\n2\n1 3\n2 5\n");
+        assertThat(listed(0, true).offloaded()).isTrue();
+        assertThat(listed(0, true).startOffset()).isEqualTo(3);
+        assertThat(listed(40, true).offloaded()).isFalse();
+        assertThat(listed(0, false).offloaded()).isFalse();
+
+        Files.writeString(log.resolve("leader-epoch-checkpoint"), "0\n1\n2 40\n");
+        assertThat(listed(0, true).offloaded()).isFalse();
+    }
+
+    private Listing.Log listed(long storedStart, boolean hasTieredStorage) {
+        return LogLister.read(log, new TopicPartition("t", 0), storedStart, 0, 0, false, hasTieredStorage);
     }
 
     private Path segment(long baseOffset, byte[] content) throws IOException {

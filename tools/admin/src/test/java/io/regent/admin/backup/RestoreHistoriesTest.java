@@ -269,7 +269,7 @@ class RestoreHistoriesTest {
             List<String> lines = new ArrayList<>(List.of("0", Integer.toString(starts.size())));
             starts.forEach((number, offset) -> lines.add(number + " " + offset));
             Files.write(log.resolve("leader-epoch-checkpoint"), lines);
-            return LogLister.read(log, new TopicPartition("t", 0), disk.start, flushed, 0, false);
+            return LogLister.read(log, new TopicPartition("t", 0), disk.start, flushed, 0, false, false);
         }
 
         private <T> T any(List<T> all) {

@@ -3,10 +3,12 @@ package io.regent.admin.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.admin.topics.RetentionLoss;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.Throttle;
+import io.regent.metadata.TieredTopics;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.HoldZnode;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -236,7 +239,7 @@ class RestorePlanTest {
 
     @Test
     void aCompactedTopicThatIsNewerThanTheBackupIsCompactedAgain() {
-        logs.get(1).add(new Listing.Log("u", 0, NEW_ID, 1, 1, 0, 0, true, 0, List.of()));
+        logs.get(1).add(new Listing.Log("u", 0, NEW_ID, 1, 1, 0, 0, true, 0, List.of(), false));
         assertThat(plan().topics().getLast().config()).containsEntry("cleanup.policy", "compact");
     }
 
@@ -250,7 +253,7 @@ class RestorePlanTest {
     void settingsThatTheLogsContradictStayOnHoldUntilAccepted() {
         config("brokers/<default>", Map.of("log.retention.bytes", "10"));
         logs("t", 0, ID, 1);
-        logs.get(2).add(new Listing.Log("t", 0, ID, 1, 1, 2 * DAY_MS, 11, true, 0, List.of()));
+        logs.get(2).add(new Listing.Log("t", 0, ID, 1, 1, 2 * DAY_MS, 11, true, 0, List.of(), false));
         assertThat(differences()).containsOnly("settings-differ t");
         assertThat(release(running(), Set.of()).obstacles())
                 .containsExactly(
@@ -330,6 +333,48 @@ class RestorePlanTest {
         assertThatThrownBy(() -> Backup.of(saved, "", 0)).hasMessageContaining("KRaft");
     }
 
+    @Test
+    void aTopicThatWasTieredOrCreatedAfterTheBackupKeepsItsOffloadedRecords() {
+        config("brokers/<default>", Map.of("log.cleanup.policy", "compact"));
+        offloaded("t", ID);
+        offloaded("u", NEW_ID);
+        assertThat(plan().topics())
+                .hasSize(2)
+                .allSatisfy(topic -> assertThat(topic.config())
+                        .containsEntry(TieredTopics.KEY, "true")
+                        .containsEntry("cleanup.policy", "delete"));
+        assertThat(differences()).contains("settings-differ t", "settings-differ u");
+    }
+
+    @Test
+    void theIndexOfRemoteSegmentsDoesNotExpireAfterItsHold() {
+        logs("t", 0, ID, 1, 2);
+        logs(TieredTopics.METADATA_TOPIC, 0, NEW_ID, 1);
+        assertThat(release(running(), Set.of()).result())
+                .isEqualTo(Map.of("retention.ms", "-1", "retention.bytes", "-1"));
+    }
+
+    @Test
+    void aLossOfOffloadedRecordsHasToBeAccepted() {
+        config("topics/t", Map.of(TieredTopics.KEY, "true"));
+        offloaded("t", ID);
+        Release release = release(running(), Set.of());
+        var losses = Map.of("t", new RetentionLoss(OptionalLong.of(1), ""));
+
+        assertThat(release.guardingOffloaded(listings(), losses, Set.of()).obstacles())
+                .hasSize(1);
+        assertThat(release.guardingOffloaded(listings(), losses, Set.of("t")).obstacles())
+                .isEmpty();
+        assertThat(release.guardingOffloaded(listings(), Map.of(), Set.of()).obstacles())
+                .isEmpty();
+    }
+
+    private void offloaded(String topic, String id) {
+        List.of(1, 2)
+                .forEach(broker ->
+                        logs.get(broker).add(new Listing.Log(topic, 0, id, 1, 9, 0, 0, false, 0, List.of(), true)));
+    }
+
     private void znode(String path, String json) {
         saved.znodes().put(path, new SavedZnode(json.replace("'", "\""), List.of()));
     }
@@ -343,12 +388,12 @@ class RestorePlanTest {
     }
 
     private void log(int broker, String id, int epoch, long end) {
-        logs.get(broker).add(new Listing.Log("t", 0, id, epoch, end, 0, 0, false, 0, List.of()));
+        logs.get(broker).add(new Listing.Log("t", 0, id, epoch, end, 0, 0, false, 0, List.of(), false));
     }
 
     private void records(int broker, String id, long start, long end, Listing.Epoch... epochs) {
         List<Listing.Epoch> all = List.of(epochs);
-        logs.get(broker).add(new Listing.Log("t", 0, id, all.getLast().number(), end, 0, 0, false, start, all));
+        logs.get(broker).add(new Listing.Log("t", 0, id, all.getLast().number(), end, 0, 0, false, start, all, false));
     }
 
     private static Listing.Epoch epoch(int number, long start) {
@@ -357,8 +402,8 @@ class RestorePlanTest {
 
     private void logs(String topic, int partition, String id, int... brokers) {
         IntStream.of(brokers)
-                .forEach(broker ->
-                        logs.get(broker).add(new Listing.Log(topic, partition, id, 1, 1, 0, 0, false, 0, List.of())));
+                .forEach(broker -> logs.get(broker)
+                        .add(new Listing.Log(topic, partition, id, 1, 1, 0, 0, false, 0, List.of(), false)));
     }
 
     private List<Listing> listings() {

@@ -84,6 +84,7 @@ final class FinishCommand implements Callable<Integer> {
                     .keySet();
             releases = releases.stream()
                     .map(each -> refused.contains(each.topic()) ? each.withObstacle(UNCOUNTED) : each)
+                    .map(each -> each.guardingOffloaded(listings, losses, accepted))
                     .toList();
             steps.finish(cluster, releases);
         }

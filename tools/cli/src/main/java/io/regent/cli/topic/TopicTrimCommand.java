@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         name = "trim",
         description = {
             "Delete the oldest records of topics.",
-            "With a time, it first reads the records to prove that each is older.",
+            "With a time, it first reads the local records to prove that each is older.",
             "The other records keep their offsets. Changes nothing without --execute."
         })
 final class TopicTrimCommand implements Callable<Integer> {

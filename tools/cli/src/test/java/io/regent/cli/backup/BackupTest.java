@@ -361,12 +361,21 @@ class BackupTest {
     }
 
     @Test
+    void aListingOfFormatTwoStaysReadable() throws Exception {
+        writeBackup("{'regent':'listing','format':2} {'clusterId':'c','restoreId':'r','broker':1,'brokerSequence':0,"
+                + "'defaults':{},'properties':{},'logs':[{'topic':'t','partition':0,'topicId':'','leaderEpoch':3,"
+                + "'endOffset':7,'keptMs':0,'keptBytes':0,'compacted':false,'startOffset':7,'epochs':[]}]}");
+        assertThat(BackupFiles.readListing(directory.resolve("backup")).logs())
+                .containsExactly(new Listing.Log("t", 0, "", 3, 7, 0, 0, false, 7, List.of(), false));
+    }
+
+    @Test
     void aListingOfFormatOneStaysReadable() throws Exception {
         writeBackup("{'regent':'listing','format':1} {'clusterId':'c','restoreId':'r','broker':1,'brokerSequence':0,"
                 + "'defaults':{},'logs':[{'topic':'t','partition':0,'topicId':'','leaderEpoch':3,'endOffset':7,"
                 + "'keptMs':0,'keptBytes':0,'compacted':false}]}");
         assertThat(BackupFiles.readListing(directory.resolve("backup")).logs())
-                .containsExactly(new Listing.Log("t", 0, "", 3, 7, 0, 0, false, 0, List.of()));
+                .containsExactly(new Listing.Log("t", 0, "", 3, 7, 0, 0, false, 0, List.of(), false));
     }
 
     private void writeBackup(String json) throws IOException {

@@ -23,10 +23,13 @@ import io.regent.cli.common.Terminal;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
 import io.regent.cli.records.Clients;
+import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.StreamsGroupHeartbeatRequestData;
 import io.regent.kafka4.common.protocol.ApiMessage;
 import io.regent.kafka4.common.protocol.MessageUtil;
+import io.regent.metadata.TieredTopics;
+import io.regent.metadata.znode.ConfigZnode;
 import io.regent.testing.TestPorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -429,6 +432,32 @@ class OperatorCommandsTest {
 
         assertThat(regent.consume("atomic --until 1d").out()).isEqualTo("committed\nold\n");
         assertThat(values("newStart", trim + " --execute")).containsExactly("3");
+    }
+
+    @Test
+    void tieredTopicsAndTheirIndexAreProtected() throws Exception {
+        create(TieredTopics.METADATA_TOPIC, Map.of("retention.ms", "-1"), List.of(List.of(1)));
+        for (String words : List.of("topic delete ", "topic trim --before end ", "topic alter -p 2 ")) {
+            assertThat(regent.run(words + TieredTopics.METADATA_TOPIC)
+                            .exitsWith(1)
+                            .err())
+                    .contains("internal topic");
+        }
+        assertThat(out("topic alter -c retention.ms=1d " + TieredTopics.METADATA_TOPIC))
+                .contains("index of tiered storage");
+
+        create("tiered", Map.of(), List.of(List.of(1)));
+        String compacting = "config set --all-brokers log.cleanup.policy=compact";
+        cluster.run(compacting).exitsWith(0);
+        EntityConfigs stored = new EntityConfigs(cluster.operated().session());
+        stored.change(ConfigZnode.EntityType.TOPICS, "tiered", old -> Map.of(TieredTopics.KEY, "true"))
+                .get();
+        await().atMost(CommandCluster.TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(cluster.run(compacting).exitsWith(1).err())
+                                .contains("would end the tiered storage of tiered"));
+        out("topic alter tiered --delete-config " + TieredTopics.KEY + " --execute");
+        out("topic delete tiered");
     }
 
     @Test

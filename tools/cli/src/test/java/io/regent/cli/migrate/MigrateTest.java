@@ -626,6 +626,16 @@ class MigrateTest {
     }
 
     @Test
+    void aTieredTopicNeedsTheBrokersKeyAndItsInheritedRetentionIsQuestioned() throws Exception {
+        cluster.znode("/config/topics/orders", "{'version':1,'config':{'remote.storage.enable':'true'}}");
+        cluster.refuses("check ~/old", "setting-invalid");
+        String check = "check ~/old --override remote.log.storage.system.enable=true";
+        assertThat(cluster.run(check).exitsWith(0).out()).contains("These tiered topics");
+        assertThat(cluster.run(check + " --set log.retention.ms=1").exitsWith(0).out())
+                .doesNotContain("These tiered topics");
+    }
+
+    @Test
     void aForgottenRetentionTimeIsRefusedUntilItIsGivenOrConfirmed() throws Exception {
         age("b/orders-0/00000000000000000000.log", 30);
         export();

@@ -101,6 +101,7 @@ import io.regent.common.EssentialThreads;
 import io.regent.common.ExpiryClock;
 import io.regent.common.HealthFinding;
 import io.regent.common.MonotonicTime;
+import io.regent.controller.loop.port.Replaceability.ControllerKind;
 import io.regent.controller.zk.registry.SilenceRecorder;
 import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.BrokerRegistration;
@@ -294,6 +295,7 @@ public final class BrokerAssembly {
         replicating.complete(replicas);
         findings.warningsFrom(() -> RestoreHold.warnings(replicas.partitions()));
         watchDiskSpace(self, storage, replicas);
+        watchTieredReplicas(self, storage, replicas);
         controller.setIdleTopics(() -> IdleTopics.among(replicas.partitions().online()));
         RemoteCluster remote = remoteCluster(self, channel, configuration);
         UnannouncedTopics unannounced = new UnannouncedTopics(metadata, initial.topics());
@@ -848,6 +850,16 @@ public final class BrokerAssembly {
         Future<?> checks = storage.scheduler().schedule("disk-space", check, 0, DiskReserve.CHECK_MS);
         parts.push("checks of disk space", () -> checks.cancel(false));
         findings.warningsFrom(() -> reserve.findings(nameOf(self)));
+    }
+
+    private void watchTieredReplicas(Member self, Storage storage, ReplicaManager replicas) {
+        Runnable check = () -> {
+            if (replicas.pollTieredReplicas(self.registrar().replaceability().controller() == ControllerKind.KAFKA)) {
+                new LogDirFailureNotifier(self.cluster().session(), self.id()).announce();
+            }
+        };
+        Future<?> checks = storage.scheduler().schedule("tiered-replicas", check, 0, ReplicaManager.TIERED_POLL_MS);
+        parts.push("checks of tiered replicas", () -> checks.cancel(false));
     }
 
     private void watchDisks(Member self, Storage storage, RequestServer server, LocalControllerNode controller) {

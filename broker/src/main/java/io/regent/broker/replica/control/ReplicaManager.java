@@ -65,6 +65,9 @@ import org.slf4j.LoggerFactory;
  * or another request's thread. {@link #startup} once, after the logs are loaded; {@link #close} before the logs are.
  */
 public final class ReplicaManager implements AutoCloseable {
+    /** How often the owner should call {@link #pollTieredReplicas}. */
+    public static final long TIERED_POLL_MS = 500;
+
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaManager.class);
 
     private final PartitionContext context;

@@ -67,6 +67,7 @@ class LayersTest {
                         "io.regent.broker.api.security",
                         "io.regent.broker.api",
                         "io.regent.broker.cluster",
+                        "io.regent.broker.cluster.join",
                         "io.regent.broker.cluster.store",
                         "io.regent.broker.cluster.registration",
                         "io.regent.broker.cluster.feed",

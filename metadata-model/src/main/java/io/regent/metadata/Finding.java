@@ -1,7 +1,9 @@
 package io.regent.metadata;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * One result of checking a node against its cluster. Immutable.
@@ -14,6 +16,9 @@ import java.util.Optional;
  */
 public record Finding(
         String code, Level level, String message, Optional<String> key, List<Integer> nodes, String remedy) {
+    /** The most names in one message. */
+    private static final int MAX_NAMES = 10;
+
     /** From the most serious to the least. */
     public enum Level {
         /** The node would not start, would stand back, or would harm the cluster. */
@@ -26,5 +31,11 @@ public record Finding(
 
     public Finding {
         nodes = nodes.stream().sorted().toList();
+    }
+
+    /** The first names, and how many more there are, for a message. */
+    public static String some(Collection<?> names) {
+        String first = names.stream().limit(MAX_NAMES).map(String::valueOf).collect(Collectors.joining(", "));
+        return names.size() > MAX_NAMES ? first + " and " + (names.size() - MAX_NAMES) + " more" : first;
     }
 }

@@ -42,6 +42,7 @@ import io.regent.broker.cluster.insight.InterBrokerAccess;
 import io.regent.broker.cluster.insight.OperationsMetrics;
 import io.regent.broker.cluster.insight.OperationsMirror;
 import io.regent.broker.cluster.insight.RunningReassignments;
+import io.regent.broker.cluster.join.StartupCheck;
 import io.regent.broker.cluster.registration.AdvertisedAddressCheck;
 import io.regent.broker.cluster.registration.BrokerIdentity;
 import io.regent.broker.cluster.registration.LocalProcessEvidence;
@@ -251,6 +252,7 @@ public final class BrokerAssembly {
 
         FeatureMirror features = followFeatures(cluster);
         int brokerId = BrokerIdentity.decide(config, cluster.znodes());
+        StartupCheck.run(config, brokerId, cluster, initial);
         Configuration configuration = followConfig(brokerId, cluster, initial, storage);
         bindListeners(server, configuration.current());
         server.measureIn(sensors);

@@ -57,21 +57,18 @@ public final class DelegationTokens implements AutoCloseable {
      * @return empty if the broker has no secret key for tokens
      * @throws StartupException if the tokens cannot be read
      */
-    @SuppressWarnings("deprecation")
     public static Optional<DelegationTokens> start(
             AbstractConfig config,
             Supplier<SharedStore<String, Token>> store,
             DelegationTokenCache cache,
             Scheduler scheduler,
             ExpiryClock clock) {
-        Password formerKey = config.getPassword(DelegationTokenManagerConfigs.DELEGATION_TOKEN_SECRET_KEY_ALIAS_CONFIG);
-        Password key = config.getPassword(DelegationTokenManagerConfigs.DELEGATION_TOKEN_SECRET_KEY_CONFIG);
-        Password secretKey = key == null ? formerKey : key;
-        if (secretKey == null || secretKey.value().isEmpty()) {
+        Optional<Password> secretKey = secretKey(config);
+        if (secretKey.isEmpty()) {
             return Optional.empty();
         }
         DelegationTokens tokens =
-                new DelegationTokens(config, store.get(), new TokenCredentials(secretKey, cache), clock);
+                new DelegationTokens(config, store.get(), new TokenCredentials(secretKey.get(), cache), clock);
         try {
             tokens.store.start(tokens.credentials);
         } catch (RuntimeException e) {
@@ -82,6 +79,15 @@ public final class DelegationTokens implements AutoCloseable {
                 config.getLong(DelegationTokenManagerConfigs.DELEGATION_TOKEN_EXPIRY_CHECK_INTERVAL_MS_CONFIG);
         var unused = scheduler.schedule("delete-expired-tokens", tokens::deleteExpired, 0, intervalMs);
         return Optional.of(tokens);
+    }
+
+    /** The secret under its current or its former key; empty if tokens are disabled. */
+    @SuppressWarnings("deprecation")
+    public static Optional<Password> secretKey(AbstractConfig config) {
+        Password formerKey = config.getPassword(DelegationTokenManagerConfigs.DELEGATION_TOKEN_SECRET_KEY_ALIAS_CONFIG);
+        Password key = config.getPassword(DelegationTokenManagerConfigs.DELEGATION_TOKEN_SECRET_KEY_CONFIG);
+        return Optional.ofNullable(key == null ? formerKey : key)
+                .filter(secret -> !secret.value().isEmpty());
     }
 
     /** @param lifetimeMs at most the configured maximum, which also applies if this is not positive */

@@ -1,5 +1,6 @@
 package io.regent.admin.check;
 
+import com.google.common.collect.Maps;
 import io.regent.admin.connect.Reads;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.RegentConfigs;
@@ -8,6 +9,8 @@ import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.broker.cluster.controller.LocalControllerNode;
+import io.regent.broker.cluster.join.JoinRules;
+import io.regent.broker.cluster.join.StoredFactsReader;
 import io.regent.broker.cluster.registration.BrokerIdentity;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
@@ -31,6 +34,7 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
+import io.regent.metadata.TieredTopics;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ClusterIdZnode;
 import io.regent.metadata.znode.ConfigZnode;
@@ -66,7 +70,7 @@ import org.apache.kafka.common.network.ListenerName;
  */
 public final class Check {
     private static final String OF_IMAGE =
-            "ids in assignments, the znodes of topics, reassignments, throttles and the takeover";
+            "ids in assignments, the znodes of topics, what the cluster uses and this node lacks, reassignments, throttles and the takeover";
     private static final String OF_BROKERS = "the brokers' reach, listeners, versions, rights and settings";
     private static final String OF_CLUSTER =
             "ids, racks, a migration to KRaft, failure detection, plug-ins, log directories, " + OF_BROKERS + ", "
@@ -109,7 +113,7 @@ public final class Check {
         try {
             PropertiesFile read = PropertiesFile.read(file, overrides);
             findings.addAll(NodeChecks.warnings(read.warnings()));
-            check = new Check(BrokerConfig.fromMap(read.values()), progress);
+            check = new Check(configOf(read.values(), findings), progress);
         } catch (KafkaException | StartupException | IllegalArgumentException e) {
             findings.addAll(NodeChecks.invalid(e));
             findings.add(Findings.notChecked(
@@ -119,6 +123,22 @@ public final class Check {
         }
         check.findings.addAll(findings);
         return check.run();
+    }
+
+    /**
+     * A broker refuses Kafka's key for tiered storage. The check reports that and continues without the key, because
+     * only the cluster's topics show whether this broker can be replaced.
+     */
+    private static BrokerConfig configOf(Map<String, String> values, List<Finding> findings) {
+        try {
+            return BrokerConfig.fromMap(values);
+        } catch (KafkaException e) {
+            if (!values.containsKey(TieredTopics.BROKER_KEY)) {
+                throw e;
+            }
+            findings.addAll(NodeChecks.invalid(e));
+            return BrokerConfig.fromMap(Maps.filterKeys(values, key -> !key.equals(TieredTopics.BROKER_KEY)));
+        }
     }
 
     private Report run() {
@@ -220,6 +240,7 @@ public final class Check {
         findings.addAll(DataChecks.oversized(reads.oversized()));
         loaded.ifPresent(cluster -> findings.addAll(DataChecks.underWay(
                 cluster.image(), StartupCalls.await(new OperationZnodes(session).throttlesOfOpenPlan()))));
+        loaded.ifPresent(cluster -> applyJoinRules(session, cluster.image()));
         if (config.hasControllerRole()) {
             loaded.ifPresent(cluster -> checkRights(cluster.image(), surveys.values()));
             loaded.ifPresent(cluster -> previewTakeover(cluster, surveys.values(), new OperationZnodes(session)));
@@ -234,6 +255,12 @@ public final class Check {
                 new TreeSet<>(members.preferred()),
                 surveys,
                 loaded.map(StoreEvent.Loaded::image));
+    }
+
+    private void applyJoinRules(ReadOnlySession session, ClusterImage image) {
+        Map<String, Map<String, String>> topics = new TreeMap<>();
+        image.topics().forEach(topic -> topics.put(topic.name(), topic.config()));
+        findings.addAll(JoinRules.of(new StoredFactsReader(session).read(config, nodeId, topics)));
     }
 
     private static SortedMap<Integer, BrokerRegistration> byId(List<BrokerRegistration> nodes) {

@@ -7,14 +7,10 @@ import io.regent.metadata.Finding.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Creates findings, and the parts of their messages. Pure. */
 public final class Findings {
-    /** The most names in one message. */
-    static final int MAX_NAMES = 10;
-
     private Findings() {}
 
     public static Finding of(String code, Level level, String message, String remedy) {
@@ -54,7 +50,6 @@ public final class Findings {
 
     /** The first names, and how many more there are. */
     public static String some(Collection<?> names) {
-        String first = names.stream().limit(MAX_NAMES).map(String::valueOf).collect(Collectors.joining(", "));
-        return names.size() > MAX_NAMES ? first + " and " + (names.size() - MAX_NAMES) + " more" : first;
+        return Finding.some(names);
     }
 }

@@ -9,6 +9,7 @@ import io.regent.broker.security.tls.CertificateChecks;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
+import io.regent.metadata.TieredTopics;
 import io.regent.zk.client.ZkSecurity;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -49,12 +50,15 @@ final class NodeChecks {
         List<String> lines = String.valueOf(refusal.getMessage()).lines().toList();
         boolean isList = lines.size() > 1 && lines.getFirst().endsWith("problems:");
         return (isList ? lines.stream().skip(1) : Stream.of(String.join("\n", lines)))
-                .map(problem -> Findings.ofMessage(
-                        "config-invalid",
-                        Level.ERROR,
-                        problem,
-                        "Correct the configuration; the node does not start with it."))
+                .map(problem -> Findings.ofMessage("config-invalid", Level.ERROR, problem, remedyFor(problem)))
                 .toList();
+    }
+
+    private static String remedyFor(String problem) {
+        return problem.contains(TieredTopics.BROKER_KEY + "=true")
+                ? "Keep Kafka on this broker while it has a replica of a tiered topic. Reassign all such replicas to other"
+                        + " brokers of Kafka before it runs without this key, or add Regent as a controller-only node."
+                : "Correct the configuration; the node does not start with it.";
     }
 
     static List<Finding> warnings(BrokerConfig config) {

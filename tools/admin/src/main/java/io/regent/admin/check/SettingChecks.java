@@ -25,8 +25,8 @@ import org.apache.kafka.server.config.ServerConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 
 /**
- * Compares the settings by which this node would decide as the controller, or create internal topics, with those of the
- * brokers. Pure.
+ * Compares the settings by which this node would decide as the controller, refuse requests or create internal topics,
+ * with those of the brokers. Pure.
  */
 final class SettingChecks {
 
@@ -34,6 +34,7 @@ final class SettingChecks {
     private static final String UNCLEAN = ReplicationConfigs.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG;
     private static final String AUTHORIZER = ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG;
     private static final String POLICY = ServerLogConfigs.CREATE_TOPIC_POLICY_CLASS_NAME_CONFIG;
+    private static final String ALTER_POLICY = ServerLogConfigs.ALTER_CONFIG_POLICY_CLASS_NAME_CONFIG;
 
     /**
      * @param decides what the key controls, as a phrase for the message
@@ -48,7 +49,6 @@ final class SettingChecks {
     private static final List<Setting> SETTINGS = List.of(
             new Setting(UNCLEAN, "whether a replica that lacks records may become the leader", "true"::equals),
             new Setting(ServerConfigs.DELETE_TOPIC_ENABLE_CONFIG, "whether topics can be deleted", "true"::equals),
-            new Setting(AUTHORIZER, "who may create and delete topics", UNSET::equals),
             new Setting(POLICY, "which new topics are refused"),
             new Setting(ReplicationConfigs.DEFAULT_REPLICATION_FACTOR_CONFIG, "how many replicas a new topic has"),
             new Setting(ServerLogConfigs.NUM_PARTITIONS_CONFIG, "how many partitions a new topic has"),
@@ -60,6 +60,11 @@ final class SettingChecks {
                     "at what imbalance leaders move back"),
             new Setting(
                     ReplicationConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS_CONFIG, "how often leaders move back"));
+
+    /** Clients send requests to nodes of any role, so one node without these plug-ins is a way around them. */
+    private static final List<Setting> OF_ANY_ROLE = List.of(
+            new Setting(AUTHORIZER, "which requests are allowed", UNSET::equals),
+            new Setting(ALTER_POLICY, "which changes of settings are refused"));
 
     /**
      * A node of any role creates such a topic, and Kafka's brokers cannot coordinate with another number of partitions
@@ -122,6 +127,7 @@ final class SettingChecks {
 
     private static List<Setting> relevant(Observation seen) {
         List<Setting> settings = new ArrayList<>(seen.config().hasControllerRole() ? SETTINGS : List.of());
+        settings.addAll(OF_ANY_ROLE);
         PARTITION_KEYS.forEach((topic, key) -> {
             if (seen.image().flatMap(image -> image.topic(topic)).isEmpty()) {
                 settings.add(new Setting(key, "how many partitions " + topic + " is created with"));
@@ -169,7 +175,7 @@ final class SettingChecks {
         if (text.isEmpty()) {
             return UNSET;
         }
-        if (key.equals(AUTHORIZER) || key.equals(POLICY)) {
+        if (key.equals(AUTHORIZER) || key.equals(POLICY) || key.equals(ALTER_POLICY)) {
             return text.equals(AuthorizerKeys.REMOVED) ? AuthorizerKeys.BUILT_IN : text;
         }
         return text.toLowerCase(Locale.ROOT);

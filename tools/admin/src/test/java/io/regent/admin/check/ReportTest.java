@@ -57,15 +57,17 @@ class ReportTest {
                 .containsExactly("advertised-host-loopback");
     }
 
-    /** In these two packages, each string that looks like a code is one. */
+    /** In these sources, each string that looks like a code is one. */
     @Test
     void theManualListsExactlyTheCodes() throws IOException {
         Set<String> codes = new TreeSet<>();
         for (String sources : List.of(
                 "src/main/java/io/regent/admin/check",
-                "../../zk-controller/src/main/java/io/regent/controller/election/fitness")) {
-            try (Stream<Path> files = Files.list(Path.of(sources))) {
-                for (Path file : files.toList()) {
+                "../../zk-controller/src/main/java/io/regent/controller/election/fitness",
+                "../../broker/src/main/java/io/regent/broker/cluster/join",
+                "../../broker/src/main/java/io/regent/broker/cluster/TieredReplicaRule.java")) {
+            try (Stream<Path> files = Files.walk(Path.of(sources))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
                     codes.addAll(matches(CODE, file));
                 }
             }

@@ -107,6 +107,14 @@ class SettingChecksTest {
         assertThat(only().key()).contains("offsets.topic.num.partitions");
     }
 
+    @ParameterizedTest
+    @CsvSource({"authorizer.class.name, ERROR", "alter.config.policy.class.name, WARNING"})
+    void theBrokersProtectionAlsoConcernsANodeThatCannotBeTheController(String key, Level level) {
+        given.with("regent.node.roles", "broker").kafka(1, Map.of(key, "com.example.Plugin"));
+
+        assertThat(only()).extracting(Finding::key, Finding::level).containsExactly(Optional.of(key), level);
+    }
+
     @Test
     void aNodeThatCannotBeTheControllerHasNoFindings() {
         given.with("regent.node.roles", "broker").kafka(1, Map.of(UNCLEAN, "true"));

@@ -1,0 +1,44 @@
+package io.regent.broker.cluster.join;
+
+import com.google.common.collect.Maps;
+import io.regent.broker.BrokerConfig;
+import io.regent.broker.StartupException;
+import io.regent.broker.cluster.ClusterConnection;
+import io.regent.broker.cluster.InitialState;
+import io.regent.broker.cluster.VersionedConfig;
+import io.regent.metadata.Finding;
+import io.regent.metadata.Finding.Level;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies the {@link JoinRules} to a node that starts, before it opens a log or registers. */
+public final class StartupCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupCheck.class);
+
+    private StartupCheck() {}
+
+    /**
+     * Logs the warnings. Blocks.
+     *
+     * @throws StartupException with all errors and their remedies
+     */
+    public static void run(BrokerConfig config, int nodeId, ClusterConnection cluster, InitialState initial) {
+        Map<String, Map<String, String>> topics =
+                Maps.transformValues(initial.topicConfigs(), VersionedConfig::overrides);
+        List<Finding> findings = JoinRules.of(new StoredFactsReader(cluster.session()).read(config, nodeId, topics));
+        texts(findings, Level.WARNING).forEach(LOG::warn);
+        List<String> errors = texts(findings, Level.ERROR);
+        if (!errors.isEmpty()) {
+            throw new StartupException(String.join(" ", errors));
+        }
+    }
+
+    private static List<String> texts(List<Finding> findings, Level level) {
+        return findings.stream()
+                .filter(finding -> finding.level() == level)
+                .map(finding -> finding.message() + " " + finding.remedy())
+                .toList();
+    }
+}

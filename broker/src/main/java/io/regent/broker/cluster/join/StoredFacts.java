@@ -1,0 +1,52 @@
+package io.regent.broker.cluster.join;
+
+import io.regent.broker.BrokerConfig;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.metadata.properties.MetaPropertiesVersion;
+
+/**
+ * What ZooKeeper and a node's log directories hold, as far as {@link JoinRules} needs it.
+ *
+ * @param config the node's own file
+ * @param topics the stored settings of each topic; empty at the start of a controller-only node
+ * @param assignedTiered this node's partitions of the tiered topics that are not being deleted
+ */
+public record StoredFacts(
+        BrokerConfig config,
+        int nodeId,
+        Map<String, Map<String, String>> topics,
+        Set<TopicPartition> assignedTiered,
+        List<LogDir> logDirs,
+        Set<Trace> traces) {
+
+    /**
+     * @param version that of its meta.properties; empty if the directory is new or cannot be read
+     * @param logs the partitions whose logs a broker would open there
+     */
+    public record LogDir(Path path, Optional<MetaPropertiesVersion> version, Set<TopicPartition> logs) {}
+
+    /** Something that was found in ZooKeeper. */
+    public enum Trace {
+        ACLS,
+        TOKENS,
+        METADATA_COPIED_TO_KRAFT,
+        TOPICS_WITHOUT_IDS
+    }
+
+    List<String> topicsWith(Predicate<Map<String, String>> condition) {
+        return topics.keySet().stream()
+                .filter(topic -> condition.test(topics.get(topic)))
+                .sorted()
+                .toList();
+    }
+
+    boolean has(Trace trace) {
+        return traces.contains(trace);
+    }
+}

@@ -257,6 +257,8 @@ public final class BrokerAssembly {
         bindListeners(server, configuration.current());
         server.measureIn(sensors);
         Member self = identify(brokerId, configuration.current(), cluster, server, storage, sensors);
+        findings.warningsFrom(
+                () -> configuration.feeds().warnings(nameOf(self), configuration.dynamic(), config.hasBrokerRole()));
         compareClocks(self, timeOfDay);
         DynamicListeners listeners = followListeners(self, configuration, server, storage, sensors);
         // The controller reads the topics in the background, while the logs are opened.

@@ -16,6 +16,7 @@ import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
  * @param topics the names of all topics; empty on a controller-only node
  * @param topicConfigs the overrides of each topic
  * @param brokerConfigs dynamic configuration by broker id, including the defaults for all brokers
+ * @param brokerEntities the names of those znodes, including any that cannot be parsed
  * @param userConfigs the credentials and quotas of users, by sanitized name
  * @param groupConfigs the overrides of groups, by the names of their znodes
  * @param groupPartitions how many partitions {@code __consumer_offsets} has, or will have
@@ -25,6 +26,7 @@ public record InitialState(
         List<String> topics,
         Map<String, VersionedConfig> topicConfigs,
         Map<String, VersionedConfig> brokerConfigs,
+        List<String> brokerEntities,
         Map<String, VersionedConfig> userConfigs,
         Map<String, VersionedConfig> groupConfigs,
         int groupPartitions,
@@ -34,8 +36,9 @@ public record InitialState(
     public static CompletableFuture<InitialState> read(BrokerConfig config, ClusterConnection cluster) {
         ClusterZnodes znodes = cluster.znodes();
         VersionedConfigReader configs = new VersionedConfigReader(cluster.session(), cluster.clusterId());
+        CompletableFuture<List<String>> brokerEntities = configs.names(EntityType.BROKERS);
         CompletableFuture<Map<String, VersionedConfig>> brokerConfigs =
-                configs.names(EntityType.BROKERS).thenCompose(names -> configs.read(EntityType.BROKERS, names));
+                brokerEntities.thenCompose(names -> configs.read(EntityType.BROKERS, names));
         CompletableFuture<Map<String, VersionedConfig>> userConfigs =
                 configs.names(EntityType.USERS).thenCompose(names -> configs.read(EntityType.USERS, names));
         CompletableFuture<Map<String, VersionedConfig>> groupConfigs =
@@ -57,6 +60,7 @@ public record InitialState(
                         topics.join(),
                         topicConfigs.join(),
                         brokerConfigs.join(),
+                        brokerEntities.join(),
                         userConfigs.join(),
                         groupConfigs.join(),
                         groups.join(),

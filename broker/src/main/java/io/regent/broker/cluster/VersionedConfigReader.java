@@ -17,10 +17,12 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.common.PathUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,9 @@ public final class VersionedConfigReader {
 
     private final ZkSession session;
     private final String clusterId;
+
+    /** The zxid at which each damaged znode was logged, so that repeated reads do not log it again. */
+    private final Map<String, Long> logged = new ConcurrentHashMap<>();
 
     public VersionedConfigReader(ZkSession session, String clusterId) {
         this.session = session;
@@ -136,12 +141,14 @@ public final class VersionedConfigReader {
                 Map.of(), false, nearest.map(Znode::changedAt).orElse(0L));
     }
 
-    private static Optional<VersionedConfig> decode(Znode znode) {
+    private Optional<VersionedConfig> decode(Znode znode) {
         try {
             return Optional.of(
                     new VersionedConfig(ConfigZnode.decode(znode.path(), znode.data()), true, znode.changedAt()));
         } catch (BadZnodeException e) {
-            LOG.error("{}; the previous configuration stays in effect", e.getMessage());
+            if (!Objects.equals(logged.put(znode.path(), znode.changedAt()), znode.changedAt())) {
+                LOG.error("{}; it is not applied until it is repaired", e.getMessage());
+            }
             return Optional.empty();
         }
     }

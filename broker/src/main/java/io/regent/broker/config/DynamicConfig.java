@@ -1,12 +1,21 @@
 package io.regent.broker.config;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.regent.broker.config.UnappliedSetting.Reason;
+import io.regent.broker.config.UnappliedSetting.Scope;
+import io.regent.broker.log.SafeValues;
+import io.regent.broker.log.manager.LogManagerSettings;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Reconfigurable;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
@@ -48,6 +57,7 @@ public final class DynamicConfig {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final List<Reconfigurable> plugins = new CopyOnWriteArrayList<>();
     private volatile ConfigLayers layers;
+    private volatile List<StoredLayer> storedLayers = List.of();
 
     /**
      * Creates the broker's configuration with other values for some keys. Throws ConfigException if they are invalid.
@@ -82,6 +92,39 @@ public final class DynamicConfig {
 
     public ConfigLayers layers() {
         return layers;
+    }
+
+    /** The stored settings that are not in force, including those that are accepted without effect. */
+    public List<UnappliedSetting> unapplied() {
+        return storedLayers.stream()
+                .map(layer -> layer.refusing(
+                        Sets.filter(
+                                layer.stored().keySet(),
+                                key -> !layer.refused().containsKey(key)
+                                        && whyWithoutEffect(key).isPresent()),
+                        Reason.NO_EFFECT))
+                .flatMap(layer -> layer.unapplied().stream())
+                .toList();
+    }
+
+    /** The unapplied settings that decide deletion, durability or access, unless this broker's own override them. */
+    public List<UnappliedSetting> critical(boolean hasLogs) {
+        Map<String, String> own = layers.ofBroker();
+        return storedLayers.stream()
+                .flatMap(layer -> layer.unapplied().stream())
+                .filter(setting -> setting.isCritical(hasLogs))
+                .filter(setting ->
+                        setting.scope() == Scope.BROKER || !own.containsKey(DynamicKeys.finestSynonym(setting.key())))
+                .toList();
+    }
+
+    /** The stored values that were refused, for this broker or for all. They may be secret. */
+    public Map<String, String> refusedValues(Scope scope) {
+        Map<String, String> values = new TreeMap<>();
+        storedLayers.stream()
+                .filter(layer -> layer.scope() == scope)
+                .forEach(layer -> values.putAll(Maps.filterKeys(layer.stored(), layer.refused()::containsKey)));
+        return Maps.filterValues(values, value -> !value.equals(SafeValues.UNREADABLE));
     }
 
     /** Adds a listener, which gets the current configuration at once and then each new one. */
@@ -164,7 +207,8 @@ public final class DynamicConfig {
 
     private AbstractConfig proposal(Map<String, String> proposed, boolean perBroker) {
         ConfigLayers now = layers;
-        Map<String, String> valid = usable(proposed, perBroker, false);
+        Map<String, String> valid = StoredLayer.of(perBroker ? Scope.BROKER : Scope.CLUSTER, proposed, now, keys)
+                .values();
         return effective(now.fixed(), perBroker ? now.ofCluster() : valid, perBroker ? valid : now.ofBroker());
     }
 
@@ -180,28 +224,74 @@ public final class DynamicConfig {
     }
 
     /**
-     * Applies the stored values, whose passwords are encrypted. Invalid ones are logged and left out. If the
-     * combination is invalid, the configuration does not change.
+     * Applies the stored values, whose passwords are encrypted. A value that cannot be applied does not affect the
+     * others, and {@link StoredLayer#values} says what replaces it.
      */
     public synchronized void update(Map<String, String> ofCluster, Map<String, String> ofBroker) {
+        StoredLayer cluster = StoredLayer.of(Scope.CLUSTER, ofCluster, layers, keys);
+        StoredLayer broker = decrypted(ofBroker).withoutWeakenedListeners();
+        Set<String> conflicts = conflicts(cluster, broker);
+        List<StoredLayer> next = List.of(cluster.withConflicts(conflicts), broker.withConflicts(conflicts));
+        List<UnappliedSetting> reported = unapplied();
+        next.stream()
+                .flatMap(layer -> layer.unapplied().stream())
+                .filter(setting -> !reported.contains(setting))
+                .map(UnappliedSetting::text)
+                .distinct()
+                .forEach(text -> LOG.warn("Cannot apply {}", text));
+        putInForce(next.getFirst().values(), next.getLast().values());
+        storedLayers = next;
+    }
+
+    /**
+     * Returns the changed keys with which the configuration is invalid. It starts from the values in force, and accepts
+     * changes until no further one is valid. The keys of access are accepted only together, so that no listener opens
+     * without a part of its security.
+     */
+    private Set<String> conflicts(StoredLayer cluster, StoredLayer broker) {
+        Set<String> refused = new TreeSet<>(Sets.union(cluster.changedKeys(), broker.changedKeys()));
+        Optional<String> problem = refused.isEmpty() ? Optional.empty() : problem(cluster, broker);
+        if (problem.isEmpty()) {
+            return Set.of();
+        }
+        LOG.error("Cannot apply all of the dynamic configuration: {}", problem.get());
+        Collection<Set<String>> changes = refused.stream()
+                .collect(Collectors.groupingBy(
+                        key -> DynamicKeys.decidesAccess(key) ? "" : key, TreeMap::new, Collectors.toSet()))
+                .values();
+        int countBefore;
+        do {
+            countBefore = refused.size();
+            for (Set<String> change : changes) {
+                Set<String> rest = Sets.difference(refused, change);
+                if (refused.containsAll(change)
+                        && problem(cluster.withConflicts(rest), broker.withConflicts(rest))
+                                .isEmpty()) {
+                    refused.removeAll(change);
+                }
+            }
+        } while (refused.size() < countBefore);
+        return refused;
+    }
+
+    private Optional<String> problem(StoredLayer cluster, StoredLayer broker) {
+        try {
+            AbstractConfig next = effective(layers.fixed(), cluster.values(), broker.values());
+            // Some keys have a narrower range as defaults of topics than as keys of a broker.
+            var unused = LogManagerSettings.from(next);
+            listeners.forEach(listener -> listener.validate(next));
+            return Optional.empty();
+        } catch (RuntimeException invalid) {
+            return Optional.of(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private void putInForce(Map<String, String> cluster, Map<String, String> broker) {
         ConfigLayers before = layers;
-        Map<String, String> cluster = usable(ofCluster, false, true);
-        Map<String, String> broker = usable(decrypted(ofBroker), true, true);
         if (cluster.equals(before.ofCluster()) && broker.equals(before.ofBroker())) {
             return;
         }
-        try {
-            AbstractConfig next = effective(before.fixed(), cluster, broker);
-            listeners.forEach(listener -> listener.validate(next));
-            layers = new ConfigLayers(before.fixed(), cluster, broker, next);
-        } catch (ConfigException invalid) {
-            LOG.error(
-                    "Cannot apply the dynamic configuration (all brokers: {}, this broker: {}): {}. The previous configuration stays in force",
-                    forLog(cluster),
-                    forLog(broker),
-                    invalid.getMessage());
-            return;
-        }
+        layers = new ConfigLayers(before.fixed(), cluster, broker, effective(before.fixed(), cluster, broker));
         LOG.info(
                 "Applying the dynamic configuration (all brokers: {}, this broker: {})",
                 forLog(cluster),
@@ -212,14 +302,10 @@ public final class DynamicConfig {
                 .forEach(plugin -> apply(() -> plugin.reconfigure(PluginClasses.allValues(layers.effective()))));
     }
 
-    private Map<String, String> decrypted(Map<String, String> stored) {
-        Map<String, String> values = passwords.decrypt(stored);
-        Sets.difference(stored.keySet(), values.keySet())
-                .forEach(key -> LOG.error(
-                        "Dynamic configuration key {} has no effect on this broker: {} is not the secret that it was encrypted with",
-                        key,
-                        StoredPasswords.SECRET));
-        return values;
+    private StoredLayer decrypted(Map<String, String> stored) {
+        Map<String, String> clear = passwords.decrypt(stored);
+        return StoredLayer.of(Scope.BROKER, Maps.transformEntries(stored, clear::getOrDefault), layers, keys)
+                .refusing(Sets.difference(stored.keySet(), clear.keySet()), Reason.UNDECRYPTABLE);
     }
 
     private static void apply(Runnable change) {
@@ -232,32 +318,19 @@ public final class DynamicConfig {
         }
     }
 
+    private Optional<String> whyWithoutEffect(String key) {
+        return isUnknown(key, layers.effective()) ? Optional.of("it is unknown") : KeysWithoutEffect.reason(key);
+    }
+
     private void warnIfWithoutEffect(String key) {
-        Optional<String> reason =
-                isUnknown(key, layers.effective()) ? Optional.of("it is unknown") : KeysWithoutEffect.reason(key);
-        reason.ifPresent(why -> LOG.warn("Dynamic configuration key {} has no effect on this broker: {}", key, why));
+        whyWithoutEffect(key)
+                .ifPresent(why -> LOG.warn("Dynamic configuration key {} has no effect on this broker: {}", key, why));
     }
 
     private Map<String, String> forLog(Map<String, String> values) {
         Map<String, String> shown = new TreeMap<>(values);
         shown.replaceAll((key, value) -> keys.isSensitive(key) ? Password.HIDDEN : value);
         return shown;
-    }
-
-    private Map<String, String> usable(Map<String, String> stored, boolean perBroker, boolean report) {
-        Map<String, String> usable = new HashMap<>();
-        stored.forEach((key, value) -> {
-            try {
-                checkOne(key, value, perBroker);
-                usable.put(key, value);
-            } catch (InvalidRequestException invalid) {
-                if (report) {
-                    LOG.warn(
-                            "Dynamic configuration key {} has no effect on this broker: {}", key, invalid.getMessage());
-                }
-            }
-        });
-        return usable;
     }
 
     /**

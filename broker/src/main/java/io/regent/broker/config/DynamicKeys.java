@@ -194,7 +194,7 @@ public final class DynamicKeys {
     public void checkValue(String key, String value) {
         // Variables are refused, or a client could use DescribeConfigs to read whatever the providers of
         // server.properties can read.
-        if (value.contains("${") && value.indexOf(':', value.indexOf("${")) >= 0) {
+        if (hasVariable(value)) {
             throw new ConfigException(key + ": variables of config.providers are allowed only in server.properties");
         }
         if (key.endsWith(SaslConfigs.SASL_JAAS_CONFIG)) {
@@ -203,6 +203,21 @@ public final class DynamicKeys {
             });
         }
         definition(key).ifPresent(known -> checkValue(key, value, known));
+    }
+
+    static boolean hasVariable(String value) {
+        return value.contains("${") && value.indexOf(':', value.indexOf("${")) >= 0;
+    }
+
+    /** Whether the key defines listeners, their security or the authorizer. */
+    static boolean decidesAccess(String key) {
+        return isOfListeners(key)
+                || PluginClasses.isOfAuthorizer(key)
+                || ListenerKey.parse(key).filter(ListenerKey::isSecurity).isPresent();
+    }
+
+    static String finestSynonym(String key) {
+        return synonyms(key).getFirst();
     }
 
     /** @throws ConfigException if the value does not fit the definition */

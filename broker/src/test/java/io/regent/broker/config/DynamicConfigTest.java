@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DynamicConfigTest {
     @Test
@@ -80,13 +82,86 @@ class DynamicConfigTest {
     }
 
     @Test
-    void anInvalidCombinationChangesNothing() {
+    void anInvalidCombinationAffectsOnlyItsOwnKeys() {
         DynamicConfig config = config();
-        config.update(Map.of("log.retention.ms", "9"), Map.of());
 
-        config.update(Map.of("log.cleaner.dedupe.buffer.size", "1048576"), Map.of());
+        config.update(
+                Map.of("log.retention.ms", "9", "log.cleaner.dedupe.buffer.size", "2097152"),
+                Map.of(
+                        "log.cleaner.threads",
+                        "2",
+                        "max.connections.per.ip",
+                        "0",
+                        "max.connections.per.ip.overrides",
+                        "127.0.0.1:5"));
 
         assertThat(config.layers().effective().getLong("log.retention.ms")).isEqualTo(9);
+        assertThat(config.unapplied()).extracting(UnappliedSetting::key).containsExactly("log.cleaner.threads");
+        assertThat(config.critical(true)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "log.retention.ms, ${file:a:b}, log.retention.ms, -1",
+        "log.retention.ms, 0, log.retention.ms, -1",
+        "log.retention.hours, 2160, log.retention.ms, -1",
+        "log.retention.bytes, 1TB, log.retention.bytes, -1",
+        "log.cleanup.policy, compacted, log.cleanup.policy, ''",
+        "min.insync.replicas, two, min.insync.replicas, 32767",
+        "unclean.leader.election.enable, no, unclean.leader.election.enable, false",
+        "log.flush.interval.messages, 0, log.flush.interval.messages, 1",
+        "log.flush.interval.ms, -5, log.flush.interval.ms, 0",
+        "allow.everyone.if.no.acl.found, false, allow.everyone.if.no.acl.found, false"
+    })
+    void aCriticalKeyHasItsSafeValueUntilItIsDeleted(String key, String stored, String heldKey, String safe) {
+        DynamicConfig config = config();
+
+        config.update(Map.of(key, stored), Map.of());
+        assertThat(config.layers().ofCluster()).isEqualTo(Map.of(heldKey, safe));
+        config.update(Map.of(), Map.of(key, stored));
+        assertThat(config.layers().ofBroker()).isEqualTo(Map.of(heldKey, safe));
+        assertThat(config.critical(true)).extracting(UnappliedSetting::key).containsExactly(key);
+
+        config.update(Map.of(), Map.of());
+        assertThat(config.layers().dynamic(heldKey)).isEmpty();
+        assertThat(config.unapplied()).isEmpty();
+    }
+
+    @Test
+    void anOverriddenOrRedundantKeyIsNotCritical() {
+        DynamicConfig config = config("super.users", "User:a");
+
+        config.update(
+                Map.of("log.retention.ms", "long", "super.users", "User:a"),
+                Map.of("log.retention.ms", "9", "log.retention.hours", "1"));
+
+        assertThat(config.layers().effective().getLong("log.retention.ms")).isEqualTo(9);
+        assertThat(config.unapplied()).hasSize(3);
+        assertThat(config.critical(true)).isEmpty();
+    }
+
+    @Test
+    void aKeyOfAccessKeepsItsFormerValueAndNoListenerOpensWithoutIt() {
+        DynamicConfig config = config();
+        config.update(Map.of(), Map.of("ssl.client.auth", "required"));
+
+        config.update(
+                Map.of(),
+                Map.of(
+                        "ssl.client.auth",
+                        "${env:AUTH}",
+                        "listener.name.a.ssl.key.password",
+                        "x",
+                        "listeners",
+                        "PLAINTEXT://127.0.0.1:1"));
+
+        assertThat(config.layers().ofBroker()).isEqualTo(Map.of("ssl.client.auth", "required"));
+        assertThat(config.critical(false))
+                .extracting(UnappliedSetting::reason)
+                .containsExactly(
+                        UnappliedSetting.Reason.UNDECRYPTABLE,
+                        UnappliedSetting.Reason.CONFLICT,
+                        UnappliedSetting.Reason.VARIABLE);
     }
 
     @Test

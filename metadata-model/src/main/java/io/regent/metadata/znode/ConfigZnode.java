@@ -19,6 +19,9 @@ public final class ConfigZnode {
     /** The parent of all types. */
     public static final String ROOT = "/config";
 
+    /** What the controller assumes of a znode that it cannot parse, since the znode may forbid unclean elections. */
+    public static final Map<String, String> IF_UNREADABLE = Map.of("unclean.leader.election.enable", "false");
+
     private static final int FORMAT_VERSION = 1;
 
     /**

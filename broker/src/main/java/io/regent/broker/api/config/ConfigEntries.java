@@ -1,8 +1,10 @@
 package io.regent.broker.api.config;
 
+import com.google.common.collect.Maps;
 import io.regent.broker.config.ConfigLayers;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
+import io.regent.broker.config.UnappliedSetting;
 import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.group.settings.GroupSettings;
 import java.util.ArrayList;
@@ -124,10 +126,30 @@ public final class ConfigEntries {
         Map<String, Object> values = new HashMap<>(layers.effective().originals());
         values.putAll(layers.effective().nonInternalValues());
         GroupKeys.NEWER_DEFAULTS.forEach(values::putIfAbsent);
-        return names.stream()
+        List<DescribeConfigsResourceResult> inForce = names.stream()
                 .map(name ->
                         brokerEntry(name, brokerValue(layers, name, values.get(name)), brokerSynonyms(layers, name)))
                 .toList();
+        return withRefused(inForce, UnappliedSetting.Scope.BROKER, ConfigSource.DYNAMIC_BROKER_CONFIG);
+    }
+
+    /**
+     * Shows each stored value that the broker has refused, and leaves the value in force to the synonyms. Tools that
+     * use AlterConfigs write back what they have read, and would otherwise drop the key or store its safe value.
+     */
+    private List<DescribeConfigsResourceResult> withRefused(
+            List<DescribeConfigsResourceResult> inForce, UnappliedSetting.Scope scope, ConfigSource source) {
+        Map<String, DescribeConfigsResourceResult> entries =
+                new TreeMap<>(Maps.uniqueIndex(inForce, DescribeConfigsResourceResult::name));
+        config.refusedValues(scope).forEach((name, stored) -> {
+            List<DescribeConfigsSynonym> synonyms = new ArrayList<>(
+                    entries.containsKey(name) ? entries.get(name).synonyms() : List.of());
+            if (synonyms.isEmpty() || synonyms.getFirst().source() != source.id()) {
+                synonyms.addFirst(synonym(name, null, source));
+            }
+            entries.put(name, brokerEntry(name, isSensitive(typeOf(name)) ? null : stored, synonyms));
+        });
+        return List.copyOf(entries.values());
     }
 
     /** As in Kafka, a dynamic value in one unit hides those of server.properties in the others. */
@@ -150,7 +172,7 @@ public final class ConfigEntries {
                         brokerSynonyms(layers, name).stream()
                                 .filter(synonym -> synonym.source() == ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id())
                                 .toList())));
-        return entries;
+        return withRefused(entries, UnappliedSetting.Scope.CLUSTER, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
     }
 
     private DescribeConfigsResourceResult brokerEntry(

@@ -1,11 +1,13 @@
 package io.regent.broker.cluster.feed;
 
 import io.regent.broker.config.DynamicConfig;
+import io.regent.broker.log.SafeValues;
 import io.regent.metadata.znode.ConfigZnode;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 
 /** Applies dynamic configuration, of this broker and of all brokers, to the broker's {@link DynamicConfig}. */
 final class BrokerConfigFeed implements EntityConfigCache.Listener {
@@ -30,6 +32,11 @@ final class BrokerConfigFeed implements EntityConfigCache.Listener {
     public void configured(String name, Map<String, String> overrides) {
         stored.put(name, overrides);
         apply();
+    }
+
+    @Override
+    public void unreadable(String name, Optional<Map<String, String>> lastKnown) {
+        configured(name, SafeValues.ofUnreadable(lastKnown, ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS::get));
     }
 
     private void apply() {

@@ -9,13 +9,16 @@ import io.regent.broker.cluster.VersionedConfigReader;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.StoredPasswords;
+import io.regent.broker.config.UnappliedSetting;
 import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.quota.ClientQuotas;
+import io.regent.common.HealthFinding;
 import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.security.CredentialProvider;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.apache.kafka.server.util.Scheduler;
@@ -41,12 +45,16 @@ public final class ConfigFeeds {
     /** How often configuration that could not be read is read again. */
     private static final long RETRY_MS = 5_000;
 
+    private static final HealthFinding.Kind UNAPPLIED =
+            new HealthFinding.Kind("setting-unapplied", "{} cannot apply {}; until that is corrected or deleted, {}");
+
     private final ClusterConnection cluster;
     private final InitialState initial;
     private final VersionedConfigReader reads;
     private final ConfigReader reader;
     private final Executor executor;
     private final List<EntityConfigCache> feeds = new CopyOnWriteArrayList<>();
+    private volatile Optional<TopicConfigFeed> topicFeed = Optional.empty();
 
     /** @param executor runs the updates one after the other */
     public ConfigFeeds(ClusterConnection cluster, InitialState initial, Executor executor) {
@@ -57,14 +65,41 @@ public final class ConfigFeeds {
         this.reader = ConfigReader.of(reads, executor);
     }
 
-    /** Applies dynamic configuration of this broker and of all brokers, now and after each change. */
+    /**
+     * Applies dynamic configuration of this broker and of all brokers, now and after each change.
+     *
+     * @throws ConfigException if a listener would open with weaker security than is stored
+     */
     public void brokerSettings(int brokerId, DynamicConfig config) {
         Map<String, Map<String, String>> stored = new HashMap<>();
         initial.brokerConfigs().forEach((name, found) -> stored.put(name, found.overrides()));
         EntityConfigCache feed =
                 new EntityConfigCache(EntityType.BROKERS, reader, new BrokerConfigFeed(brokerId, config, stored));
         feed.add(initial.brokerConfigs());
+        initial.brokerEntities().stream()
+                .filter(name -> !stored.containsKey(name))
+                .forEach(feed::markUnreadable);
         feeds.add(feed);
+        for (UnappliedSetting setting : config.unapplied()) {
+            if (setting.weakensListener()) {
+                throw new ConfigException("Cannot apply " + setting.text()
+                        + ". Without it, a listener may admit other clients. Set it in server.properties, and run \"regent config delete --broker "
+                        + brokerId + " " + setting.key() + " --zookeeper ADDRESS --execute\"");
+            }
+        }
+    }
+
+    /** Names the stored settings that decide deletion, durability or access, and are not applied. It never blocks. */
+    public List<HealthFinding> warnings(String node, DynamicConfig config, boolean hasLogs) {
+        Map<UnappliedSetting, List<String>> topics = new LinkedHashMap<>();
+        config.critical(hasLogs).forEach(setting -> topics.put(setting, List.of()));
+        topicFeed.ifPresent(feed -> topics.putAll(feed.critical()));
+        return topics.keySet().stream()
+                .map(setting -> UNAPPLIED
+                        .of(node, setting.text(), setting.consequence())
+                        .withTopics(topics.get(setting)))
+                .distinct()
+                .toList();
     }
 
     /** Replaces this broker's stored passwords that are encrypted with {@code password.encoder.old.secret}. Blocks. */
@@ -123,6 +158,10 @@ public final class ConfigFeeds {
         TopicConfigFeed topics = new TopicConfigFeed(
                 ConfigReader.of(reads, Runnable::run), reader, executor, cluster::isConnected, logs);
         topics.cache().add(initial.topicConfigs());
+        initial.topics().stream()
+                .filter(name -> !initial.topicConfigs().containsKey(name))
+                .forEach(topics.cache()::markUnreadable);
+        topicFeed = Optional.of(topics);
         feeds.add(topics.cache());
         return topics;
     }

@@ -35,6 +35,9 @@ final class EntityConfigCache {
 
         /** Applies an entity's new configuration. May be called again with the same one. */
         void configured(String name, Map<String, String> overrides);
+
+        /** The znode of a topic or broker cannot be parsed. {@link #configured} follows once it is repaired. */
+        default void unreadable(String name, Optional<Map<String, String>> lastKnown) {}
     }
 
     private final EntityType type;
@@ -43,6 +46,9 @@ final class EntityConfigCache {
     private final Map<String, VersionedConfig> known = new ConcurrentHashMap<>();
     /** Entities to be read again, with the next retry. */
     private final Set<String> due = ConcurrentHashMap.newKeySet();
+
+    /** The topics or brokers whose znodes cannot be parsed. They stay due, since a repair may send no notification. */
+    private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
 
     private volatile boolean allDue;
     /** The last warning about a failed read or missing znodes, so that it is not logged again with each retry. */
@@ -97,7 +103,11 @@ final class EntityConfigCache {
     /** Reads what is due. Called periodically. */
     void retry() {
         Optional<Set<String>> needed = listener.names();
-        needed.ifPresent(names -> known.keySet().retainAll(names));
+        needed.ifPresent(names -> {
+            known.keySet().retainAll(names);
+            unreadable.retainAll(names);
+        });
+        due.addAll(unreadable);
         if (!allDue) {
             read(List.copyOf(due));
             return;
@@ -132,7 +142,11 @@ final class EntityConfigCache {
             }
             due.removeAll(names);
             Set<String> missing = new TreeSet<>();
+            if (!isRemovedWhenEmpty()) {
+                names.stream().filter(name -> !read.containsKey(name)).forEach(this::markUnreadable);
+            }
             read.forEach((name, config) -> {
+                boolean wasUnreadable = unreadable.remove(name);
                 if (update(name, config)) {
                     notifyListener(name, config);
                     if (!config.exists()) {
@@ -140,6 +154,9 @@ final class EntityConfigCache {
                     }
                 } else if (type == EntityType.TOPICS && !config.exists()) {
                     missing.add(name);
+                } else if (wasUnreadable) {
+                    // The damaged znode was deleted.
+                    notifyListener(name, known.getOrDefault(name, config));
                 }
             });
             // Entities that are not needed any more are not read again.
@@ -147,6 +164,16 @@ final class EntityConfigCache {
             due.addAll(missing);
             warnOfMissing(missing);
         });
+    }
+
+    void markUnreadable(String name) {
+        if (unreadable.add(name)) {
+            listener.unreadable(name, lastKnown(name));
+        }
+    }
+
+    boolean isUnreadable(String name) {
+        return unreadable.contains(name);
     }
 
     private void notifyListener(String name, VersionedConfig config) {

@@ -1,15 +1,22 @@
 package io.regent.broker.cluster.feed;
 
+import com.google.common.collect.Maps;
 import io.regent.broker.cluster.VersionedConfig;
+import io.regent.broker.config.UnappliedSetting;
+import io.regent.broker.log.SafeValues;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.NewLogOverrides;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.zk.client.ZkUnreachableException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +72,10 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
     private final EntityConfigCache cache;
     private final Executor executor;
     private final BooleanSupplier connected;
+
+    /** By topic, its unapplied settings that decide deletion or durability. */
+    private final Map<String, List<UnappliedSetting>> critical = new ConcurrentHashMap<>();
+
     private volatile Optional<Read> lastRead = Optional.empty();
 
     /** The last read that timed out. While it is pending, new logs do not wait for ZooKeeper. */
@@ -98,7 +109,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
                     topic);
             return untilKnown(topic);
         }
-        return Utils.mkProperties(known.get());
+        return noted(topic, known.get());
     }
 
     /** The overrides for a log that is being created. They are provisional unless ZooKeeper responds promptly. */
@@ -114,7 +125,8 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
         if (!read.config.isDone()) {
             return new NewLogOverrides(untilKnown(topic), read.config.thenRunAsync(() -> applyLate(read), executor));
         }
-        return NewLogOverrides.of(overridesAfter(read).map(Utils::mkProperties).orElseGet(() -> untilKnown(topic)));
+        return NewLogOverrides.of(
+                overridesAfter(read).map(overrides -> noted(topic, overrides)).orElseGet(() -> untilKnown(topic)));
     }
 
     /** Repeats the read for as long as ZooKeeper is unreachable. Each attempt lasts for the connection timeout. */
@@ -158,7 +170,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
     }
 
     private void applyLate(Read read) {
-        overridesAfter(read).ifPresent(overrides -> logs.updateConfig(read.topic, Utils.mkProperties(overrides)));
+        overridesAfter(read).ifPresent(overrides -> logs.updateConfig(read.topic, noted(read.topic, overrides)));
     }
 
     /** Returns the overrides from a completed read, unless the cache has newer ones. */
@@ -175,6 +187,9 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
      */
     private Properties untilKnown(String topic) {
         cache.readLater(topic);
+        if (cache.isUnreadable(topic)) {
+            return noted(topic, SafeValues.ofUnreadable(cache.lastKnown(topic), key -> key));
+        }
         Properties properties = Utils.mkProperties(cache.lastKnown(topic).orElse(Map.of()));
         properties.putAll(DELETE_NOTHING);
         return properties;
@@ -187,9 +202,36 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
                 logs.allLogs().stream().map(log -> log.topicPartition().topic()).collect(Collectors.toSet()));
     }
 
+    /** Returns the overrides for the logs, and remembers for {@link #critical} which of them they will refuse. */
+    private Properties noted(String topic, Map<String, String> overrides) {
+        List<UnappliedSetting> found = UnappliedSetting.ofTopic(Maps.filterKeys(overrides, SafeValues::isCritical));
+        if (found.isEmpty()) {
+            critical.remove(topic);
+        } else {
+            critical.put(topic, found);
+        }
+        return Utils.mkProperties(overrides);
+    }
+
+    /** The unapplied settings that decide deletion or durability, each with its topics that have a log here. */
+    Map<UnappliedSetting, List<String>> critical() {
+        Set<String> present = critical.isEmpty() ? Set.of() : names().orElseThrow();
+        Map<UnappliedSetting, List<String>> topics = new HashMap<>();
+        Maps.filterKeys(critical, present::contains)
+                .forEach((topic, settings) ->
+                        settings.forEach(setting -> topics.computeIfAbsent(setting, first -> new ArrayList<>())
+                                .add(topic)));
+        return topics;
+    }
+
+    @Override
+    public void unreadable(String topic, Optional<Map<String, String>> lastKnown) {
+        logs.updateConfig(topic, noted(topic, SafeValues.ofUnreadable(lastKnown, key -> key)));
+    }
+
     @Override
     public void configured(String topic, Map<String, String> overrides) {
-        logs.updateConfig(topic, Utils.mkProperties(overrides));
+        logs.updateConfig(topic, noted(topic, overrides));
         LOG.info("Applied the configuration of topic {}: {}", topic, overrides);
     }
 }

@@ -97,7 +97,11 @@ final class LostTails {
     }
 
     private boolean mayBeLegalGap(LogSegment segment, IndexEnds indexes, Contents contents, long nextBase) {
-        if (config.compact || origin.cleanedTo().isPresent() || nextBase - segment.baseOffset() > Integer.MAX_VALUE) {
+        // A log whose policy is unknown has neither policy, and may have been compacted.
+        if (config.compact
+                || !config.delete
+                || origin.cleanedTo().isPresent()
+                || nextBase - segment.baseOffset() > Integer.MAX_VALUE) {
             return true;
         }
         // A time index that ends with the last batch vouches for the segment, unless a snapshot shows that another

@@ -160,6 +160,7 @@ public final class Check {
         findings.addAll(MemberChecks.of(seen));
         findings.addAll(SettingChecks.of(seen));
         findings.addAll(SettingChecks.forgottenByKafka(seen.surveys().values()));
+        seen.image().ifPresent(image -> findings.addAll(StoredSettingChecks.ofTopics(image, config.hasBrokerRole())));
         findings.addAll(DetectionChecks.of(seen));
         findings.addAll(PluginChecks.of(seen));
         findings.addAll(LogDirChecks.of(seen));
@@ -276,6 +277,7 @@ public final class Check {
                     StartupCalls.await(znodes.config(EntityType.BROKERS, ConfigZnode.DEFAULT_ENTITY)),
                     StartupCalls.await(znodes.config(EntityType.BROKERS, Integer.toString(nodeId))));
             current = (BrokerConfig) dynamic.layers().effective();
+            findings.addAll(StoredSettingChecks.ofNode(dynamic, config.hasBrokerRole()));
             overrides = Optional.of(new StoredOverrides(nodeId, dynamic.layers()));
         } catch (StartupException e) {
             // The exception's message is omitted because it may quote a password. The load of the cluster reads the

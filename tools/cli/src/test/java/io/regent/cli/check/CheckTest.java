@@ -195,6 +195,26 @@ class CheckTest {
     }
 
     @Test
+    void unappliedSettingsAreListedWithoutValuesAndAreErrorsWhereRecordsAreAtStake() throws Exception {
+        cluster.createRoots();
+        cluster.createTopic("orders", 1);
+        cluster.put(ConfigZnode.topicPath("orders"), ConfigZnode.encode(Map.of("retention.bytes", "topsecret")));
+        cluster.put(
+                "/config/brokers/9",
+                ConfigZnode.encode(Map.of("log.retention.ms", "${env:topsecret}", "num.io.threads", "topsecret")));
+        String code = "stored-setting-unapplied";
+
+        Result result = cluster.check(AS_BROKER);
+
+        assertThat(result.codes())
+                .filteredOn(found -> found.endsWith(code))
+                .containsExactlyInAnyOrder("ERROR " + code, "ERROR " + code, "WARNING " + code);
+        assertThat(result.about(code)).contains("log.retention.ms", "num.io.threads", "retention.bytes", "orders");
+        assertThat(result.out() + result.err()).doesNotContain("topsecret");
+        assertThat(cluster.check().codes()).contains("WARNING " + code).doesNotContain("ERROR " + code);
+    }
+
+    @Test
     void eachProblemOfTheConfigurationIsAFindingWithItsKey() throws Exception {
         Result result = cluster.check("num.partitions=none", "num.io.threads=0");
 

@@ -299,7 +299,7 @@ final class CachedTopics {
         }
     }
 
-    /** The topic's overrides; none if its configuration does not exist or cannot be parsed. */
+    /** The topic's overrides; none if its configuration does not exist. */
     private Map<String, String> overrides(String topic, Optional<Znode> config) {
         String path = ConfigZnode.topicPath(topic);
         try {
@@ -310,7 +310,7 @@ final class CachedTopics {
             return overrides;
         } catch (BadZnodeException e) {
             report(e);
-            return Map.of();
+            return ConfigZnode.IF_UNREADABLE;
         }
     }
 

@@ -96,6 +96,10 @@ record AdminZnodeReaders(ZnodeReader reader, int brokerId) {
                     Map<String, Map<String, String>> byName = new HashMap<>();
                     found.forEach(entity ->
                             byName.put(entity.znode().path().substring(parent.length() + 1), entity.content()));
+                    reader.badZnodes().reasons().keySet().stream()
+                            .filter(path -> path.startsWith(parent + "/"))
+                            .forEach(
+                                    path -> byName.put(path.substring(parent.length() + 1), ConfigZnode.IF_UNREADABLE));
                     Map<String, String> defaults = byName.getOrDefault(ConfigZnode.DEFAULT_ENTITY, Map.of());
                     Map<String, String> config = new TreeMap<>(defaults);
                     config.putAll(byName.getOrDefault(Integer.toString(brokerId), Map.of()));

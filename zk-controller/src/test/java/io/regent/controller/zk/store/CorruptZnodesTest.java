@@ -203,6 +203,8 @@ class CorruptZnodesTest {
         zk.create("/config/topics/orders", GARBAGE);
         zk.create("/config/brokers/<default>", GARBAGE);
         untilUnreadable(2);
+        until(() -> "false"
+                .equals(node.controller().status().image().brokerConfig().get("unclean.leader.election.enable")));
         assertStillActive();
         int epoch = node.controller().knownControllerEpoch();
         zk.set("/config/topics/orders", "{\"version\":1,\"config\":{\"retention.ms\":\"5\"}}");

@@ -113,7 +113,8 @@ class ZkStoreLoadTest {
         assertThat(image.topicNames()).containsExactly("badconfig", "badstate", "badtopic", "orders", "other");
         assertThat(image.topic("badtopic").orElseThrow().partitionCount()).isZero();
         assertThat(image.state(new PartitionId("badstate", 0)).isUnreadable()).isTrue();
-        assertThat(image.topic("badconfig").orElseThrow().config()).isEmpty();
+        assertThat(image.topic("badconfig").orElseThrow().config())
+                .containsEntry("unclean.leader.election.enable", "false");
         assertThat(image.state(new PartitionId("orders", 1)).leader()).isEqualTo(2);
         assertThat(loaded.unreadable())
                 .hasSize(3)

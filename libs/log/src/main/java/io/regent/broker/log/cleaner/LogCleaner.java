@@ -5,6 +5,7 @@ import io.regent.broker.log.DiskFullException;
 import io.regent.broker.log.FileShortage;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.SafeValues;
 import io.regent.broker.log.SegmentChunks;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
@@ -276,8 +277,12 @@ public final class LogCleaner {
         }
     }
 
+    private static boolean isCompacted(PartitionLog log) {
+        return log.config().compact && !SafeValues.suspendsCompaction(log.config());
+    }
+
     private Optional<CleaningCandidate> candidate(PartitionLog log) {
-        if (!log.config().compact || uncleanable.containsKey(log.topicPartition())) {
+        if (!isCompacted(log) || uncleanable.containsKey(log.topicPartition())) {
             return Optional.empty();
         }
         try {
@@ -361,7 +366,7 @@ public final class LogCleaner {
      * compaction.
      */
     private void throwIfUnwanted(PartitionLog log, Workers own) {
-        if (own.isOver() || !log.config().compact) {
+        if (own.isOver() || !isCompacted(log)) {
             throw new CleaningStates.CleaningAbortedException(log.topicPartition());
         }
         states.throwIfAborted(log.topicPartition());

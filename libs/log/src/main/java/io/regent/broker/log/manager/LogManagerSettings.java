@@ -3,6 +3,7 @@ package io.regent.broker.log.manager;
 import io.regent.broker.log.directory.LogDirList;
 import java.io.File;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
@@ -83,7 +84,7 @@ public record LogManagerSettings(
 
     /** A topic's configuration: its own settings over the broker's defaults. */
     public LogConfig topicConfig(Properties overrides) {
-        return LogConfig.fromProps(defaultLogConfig.originals(), overrides);
+        return LogConfig.fromProps(defaultLogConfig.originals(), TopicOverrides.usable(overrides, Optional.empty()));
     }
 
     private static int recoveryThreads(AbstractConfig config) {

@@ -1,8 +1,10 @@
 package io.regent.broker.log.manager;
 
+import io.regent.broker.log.SafeValues;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.TreeSet;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.record.RecordVersion;
@@ -12,11 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies a topic's own settings to the broker's defaults. An invalid setting is logged and ignored, but the valid
- * settings still apply: without retention.ms or cleanup.policy, records of the topic would be deleted. Stateless; any
- * thread may call it.
+ * Applies a topic's own settings to the broker's defaults. An invalid setting gets one of the {@link SafeValues}, or
+ * else is ignored. The valid settings still apply. Stateless; any thread may call it.
  */
-final class TopicOverrides {
+public final class TopicOverrides {
     private static final Logger LOG = LoggerFactory.getLogger(TopicOverrides.class);
 
     /** The size of one time index entry. A segment cannot be created with a smaller index. */
@@ -27,60 +28,51 @@ final class TopicOverrides {
     /**
      * The topic's configuration.
      *
-     * @param former the current configuration, if any: a key that cannot be read keeps the value that it has there
+     * @param former the current configuration, if any: an invalid key without a safe value keeps the value that it has
+     *     there
      */
     static LogConfig read(String topic, LogConfig defaults, Properties overrides, Optional<LogConfig> former) {
         Properties wanted = withoutFormatVersion(topic, overrides);
-        try {
-            return lay(defaults, wanted);
-        } catch (RuntimeException e) {
-            return lay(defaults, readable(topic, defaults, wanted, former));
-        }
-    }
-
-    private static LogConfig lay(LogConfig defaults, Properties overrides) {
-        LogConfig config = LogConfig.fromProps(defaults.originals(), overrides);
-        if (overrides.containsKey(TopicConfig.SEGMENT_INDEX_BYTES_CONFIG) && config.maxIndexSize < MIN_INDEX_BYTES) {
-            throw new ConfigException(
-                    TopicConfig.SEGMENT_INDEX_BYTES_CONFIG, config.maxIndexSize, "too small for one index entry");
-        }
-        return config;
-    }
-
-    private static Properties readable(
-            String topic, LogConfig defaults, Properties wanted, Optional<LogConfig> former) {
-        Properties good = new Properties();
-        for (String key : new TreeSet<>(wanted.stringPropertyNames())) {
-            Optional<String> refusal = add(good, key, wanted.get(key), defaults);
-            if (refusal.isPresent()) {
-                Optional<Object> known = former.filter(config -> config.overriddenConfigs.contains(key))
-                        .map(config -> config.originals().get(key));
-                boolean stays = known.isPresent()
-                        && add(good, key, known.get(), defaults).isEmpty();
+        Properties usable = usable(wanted, former);
+        wanted.forEach((key, value) -> {
+            if (!value.equals(usable.get(key))) {
                 LOG.error(
-                        "Ignoring invalid {} of topic {}: {}. Keeping {}.",
+                        "Cannot apply {} of topic {}. Using {} until it is corrected.",
                         key,
                         topic,
-                        refusal.get(),
-                        stays ? known.get() : "the broker's default");
+                        usable.containsKey(key) ? "\"" + usable.get(key) + "\"" : "the broker's default");
             }
-        }
-        return good;
+        });
+        return LogConfig.fromProps(defaults.originals(), usable);
     }
 
-    /**
-     * Adds a setting if it is valid together with the settings added so far.
-     *
-     * @return the reason if the setting is invalid
-     */
-    private static Optional<String> add(Properties good, String key, Object value, LogConfig defaults) {
-        good.put(key, value);
+    static Properties usable(Properties wanted, Optional<LogConfig> former) {
+        Properties usable = new Properties();
+        wanted.forEach((name, value) -> {
+            String key = name.toString();
+            Optional.of(value)
+                    .filter(given -> isValid(key, given))
+                    .or(() -> SafeValues.of(key))
+                    .or(() -> former.map(config -> setBy(config).get(key)))
+                    .ifPresent(chosen -> usable.put(key, chosen));
+        });
+        return usable;
+    }
+
+    /** Whether a log accepts this setting. It accepts an unknown key without effect, but no provider of variables. */
+    public static boolean isValid(String key, Object value) {
+        ConfigDef.ConfigKey known = LogConfig.configKeys().get(key);
+        if (known == null) {
+            return !key.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG);
+        }
         try {
-            lay(defaults, good);
-            return Optional.empty();
-        } catch (RuntimeException e) {
-            good.remove(key);
-            return Optional.of(String.valueOf(e.getMessage()));
+            Object parsed = ConfigDef.parseType(key, value, known.type);
+            if (known.validator != null) {
+                known.validator.ensureValid(key, parsed);
+            }
+            return !key.equals(TopicConfig.SEGMENT_INDEX_BYTES_CONFIG) || (Integer) parsed >= MIN_INDEX_BYTES;
+        } catch (ConfigException invalid) {
+            return false;
         }
     }
 
@@ -104,7 +96,7 @@ final class TopicOverrides {
     }
 
     /** Whether a format version is older than that of Kafka 0.11, or cannot be read. */
-    static boolean isOldFormat(Object version) {
+    public static boolean isOldFormat(Object version) {
         try {
             return MetadataVersion.fromVersionString(version.toString())
                     .highestSupportedRecordVersion()

@@ -230,6 +230,26 @@ class LogCleanerTest {
         assertThat(keysAndOffsets(log)).containsExactly("a@1", "a@2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"cleanup.policy", "delete.retention.ms", "min.compaction.lag.ms"})
+    void anInvalidSettingSuspendsCompactionUntilItIsCorrected(String key) {
+        PartitionLog log = open();
+        append(log, batch(record("a", "1"), record("a", "2")));
+        rollAndCommit(log);
+        Properties valid = new Properties();
+        valid.put("cleanup.policy", "compact");
+        Properties invalid = (Properties) valid.clone();
+        invalid.put(key, "${env:VALUE}");
+
+        manager.updateConfig(log.topicPartition().topic(), invalid);
+        manager.cleaner().cleanDue();
+        assertThat(keysAndOffsets(log)).containsExactly("a@0", "a@1");
+
+        manager.updateConfig(log.topicPartition().topic(), valid);
+        manager.cleaner().cleanDue();
+        assertThat(keysAndOffsets(log)).containsExactly("a@1");
+    }
+
     @Test
     void aTombstoneGoesOnceItsRetentionIsOver() {
         PartitionLog log = open();

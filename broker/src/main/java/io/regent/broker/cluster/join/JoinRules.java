@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import io.regent.broker.cluster.TieredReplicaRule;
 import io.regent.broker.cluster.join.StoredFacts.LogDir;
 import io.regent.broker.cluster.join.StoredFacts.Trace;
+import io.regent.broker.log.manager.TopicOverrides;
 import io.regent.broker.security.token.DelegationTokens;
 import io.regent.controller.election.fitness.BrokerSurvey;
 import io.regent.metadata.Finding;
@@ -153,8 +154,8 @@ public final class JoinRules {
     }
 
     private void checkRecordFormats() {
-        List<String> topics =
-                facts.topicsWith(own -> own.getOrDefault(RECORD_FORMAT, "").matches("0\\.(8|9|10)\\..*"));
+        List<String> topics = facts.topicsWith(
+                own -> own.containsKey(RECORD_FORMAT) && TopicOverrides.isOldFormat(own.get(RECORD_FORMAT)));
         if (!topics.isEmpty()) {
             add(
                     "old-record-format",

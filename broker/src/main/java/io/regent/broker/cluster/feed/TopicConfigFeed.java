@@ -23,6 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
@@ -195,11 +197,13 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
         return properties;
     }
 
-    /** The topics with open logs. */
+    /** The topics with open logs, and those that have none here for as long as they are tiered. */
     @Override
     public Optional<Set<String>> names() {
         return Optional.of(
-                logs.allLogs().stream().map(log -> log.topicPartition().topic()).collect(Collectors.toSet()));
+                Stream.concat(logs.allLogs().stream().map(log -> log.topicPartition()), logs.tiered().stream())
+                        .map(TopicPartition::topic)
+                        .collect(Collectors.toSet()));
     }
 
     /** Returns the overrides for the logs, and remembers for {@link #critical} which of them they will refuse. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.InputFile;
 import io.regent.admin.disk.DurableFiles;
@@ -26,6 +27,7 @@ public final class BackupFiles {
     private static final String BACKUP = "backup";
     private static final String LISTING = "listing";
     private static final Map<String, Integer> FORMATS = Map.of(BACKUP, 1, LISTING, 3);
+    private static final int FORMAT_WITHOUT_OFFLOADED = 2;
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
@@ -48,18 +50,25 @@ public final class BackupFiles {
     }
 
     public static void write(Path file, Backup backup) {
-        write(file, BACKUP, backup);
+        write(file, BACKUP, FORMATS.get(BACKUP), backup);
     }
 
+    /** Uses the oldest format that holds the listing, because the hosts of a restore may have different releases. */
     public static void write(Path file, Listing listing) {
-        write(file, LISTING, listing);
+        if (listing.logs().stream().anyMatch(Listing.Log::offloaded)) {
+            write(file, LISTING, FORMATS.get(LISTING), listing);
+            return;
+        }
+        JsonNode content = JSON.valueToTree(listing);
+        content.path("logs").forEach(log -> ((ObjectNode) log).remove("offloaded"));
+        write(file, LISTING, FORMAT_WITHOUT_OFFLOADED, content);
     }
 
-    private static void write(Path file, String kind, Object content) {
+    private static void write(Path file, String kind, int format, Object content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             try (JsonGenerator json = JSON.createGenerator(new GZIPOutputStream(bytes))) {
-                json.writeObject(Document.of("regent", kind).with("format", FORMATS.get(kind)));
+                json.writeObject(Document.of("regent", kind).with("format", format));
                 json.writeObject(content);
             }
             DurableFiles.write(file, bytes.toByteArray());

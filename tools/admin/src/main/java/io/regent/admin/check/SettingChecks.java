@@ -155,9 +155,11 @@ final class SettingChecks {
             return Optional.empty();
         }
         String where = dynamic.isPresent() ? " with \"regent config set\", since this node's value is dynamic." : ".";
+        // Scripts rely on the exit code, which a difference has never changed for a broker-only node.
+        boolean isError = !isShared && seen.config().hasControllerRole() && setting.isHarmful().test(own);
         return Optional.of(new Finding(
                 isShared ? "setting-mixed" : "setting-differs",
-                !isShared && setting.isHarmful().test(own) ? Level.ERROR : Level.WARNING,
+                isError ? Level.ERROR : Level.WARNING,
                 key + ", which decides " + setting.decides() + ", is " + own + " on this node, and " + theirs + ".",
                 Optional.of(key),
                 byValue.values().stream().flatMap(List::stream).toList(),

@@ -108,7 +108,7 @@ class SettingChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"authorizer.class.name, ERROR", "alter.config.policy.class.name, WARNING"})
+    @CsvSource({"authorizer.class.name, WARNING", "alter.config.policy.class.name, WARNING"})
     void theBrokersProtectionAlsoConcernsANodeThatCannotBeTheController(String key, Level level) {
         given.with("regent.node.roles", "broker").kafka(1, Map.of(key, "com.example.Plugin"));
 

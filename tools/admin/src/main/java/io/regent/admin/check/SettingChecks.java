@@ -156,7 +156,9 @@ final class SettingChecks {
         }
         String where = dynamic.isPresent() ? " with \"regent config set\", since this node's value is dynamic." : ".";
         // Scripts rely on the exit code, which a difference has never changed for a broker-only node.
-        boolean isError = !isShared && seen.config().hasControllerRole() && setting.isHarmful().test(own);
+        boolean isError = !isShared
+                && seen.config().hasControllerRole()
+                && setting.isHarmful().test(own);
         return Optional.of(new Finding(
                 isShared ? "setting-mixed" : "setting-differs",
                 isError ? Level.ERROR : Level.WARNING,

@@ -14,6 +14,7 @@ import io.regent.metadata.HealingReport;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanStatus;
+import io.regent.metadata.TieredPlacement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,25 +32,45 @@ import java.util.stream.Stream;
  *
  * @param rate of the open plan
  * @param draining how many replicas each drained broker still has, if it has any
+ * @param unfit the live brokers whose replicas are offline only because their topics are tiered
  */
 public record PlanReport(
         OperationZnodes.Stored stored,
         Optional<PlanRate> rate,
         SortedMap<Integer, Integer> draining,
-        HealingReport healing) {
+        HealingReport healing,
+        Set<Integer> unfit) {
 
-    /** Reads what belongs to this state. With a drained broker that includes all topics. */
+    /**
+     * Reads what belongs to this state. With a drained broker, or offline replicas on a live one, that includes all
+     * topics.
+     */
     public static PlanReport read(OperatedCluster cluster, OperationZnodes.Stored stored) {
         SortedSet<Integer> drained = stored.marks().drained();
-        ClusterImage image = drained.isEmpty() ? ClusterImage.EMPTY : cluster.image(stored.marks());
-        SortedMap<Integer, Integer> draining = new TreeMap<>(Maps.asMap(
-                drained, id -> RestartCheck.partitionsOn(Set.of(id), image).size()));
-        draining.values().removeIf(left -> left == 0);
         HealingReport healing = cluster.await(cluster.znodes().readHealing())
                 .content()
                 .filter(report -> stored.controllerKind() == OperationZnodes.ControllerKind.REGENT)
                 .orElse(HealingReport.NONE);
-        return new PlanReport(stored, stored.openPlan().map(head -> PlanRate.read(cluster, head)), draining, healing);
+        Map<Integer, HealingReport.DeadBroker> damaged =
+                Maps.filterValues(healing.dead(), HealingReport.DeadBroker::isDirectory);
+        ClusterImage image =
+                drained.isEmpty() && damaged.isEmpty() ? ClusterImage.EMPTY : cluster.image(stored.marks());
+        SortedMap<Integer, Integer> draining = new TreeMap<>(Maps.asMap(
+                drained, id -> RestartCheck.partitionsOn(Set.of(id), image).size()));
+        draining.values().removeIf(left -> left == 0);
+        Set<Integer> unfit = Set.copyOf(Maps.filterKeys(
+                        damaged,
+                        id -> tieredReplicas(id, image) >= damaged.get(id).replicas())
+                .keySet());
+        return new PlanReport(
+                stored, stored.openPlan().map(head -> PlanRate.read(cluster, head)), draining, healing, unfit);
+    }
+
+    private static long tieredReplicas(int id, ClusterImage image) {
+        return RestartCheck.partitionsOn(Set.of(id), image).stream()
+                .filter(partition ->
+                        TieredPlacement.unfitBrokers(image, partition).contains(id))
+                .count();
     }
 
     /** Whether a controller executes the open plan, and none of its moves advances. */
@@ -198,10 +219,11 @@ public record PlanReport(
     }
 
     private String healing(int id, HealingReport.DeadBroker broker) {
+        String damage = unfit.contains(id)
+                ? "broker " + id + " lacks tiered storage"
+                : "a log directory of broker " + id + " has failed";
         return "Healing: "
-                + (broker.isDirectory()
-                        ? "a log directory of broker " + id + " has failed"
-                        : "broker " + id + " is dead")
+                + (broker.isDirectory() ? damage : "broker " + id + " is dead")
                 + ", with " + Units.count(broker.replicas(), "replica") + "; "
                 + (healing.enabled() ? broker.verdict() : HealingReport.Verdict.DISABLED).reason() + ".";
     }

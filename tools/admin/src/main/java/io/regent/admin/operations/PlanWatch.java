@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -67,7 +68,7 @@ public final class PlanWatch {
             if (isNewHead) {
                 rate = stored.openPlan().map(open -> PlanRate.read(cluster, open));
             }
-            show(new PlanReport(stored, rate, new TreeMap<>(), HealingReport.NONE));
+            show(new PlanReport(stored, rate, new TreeMap<>(), HealingReport.NONE, Set.of()));
         }
         return stored;
     }

@@ -4,6 +4,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.fault.FailureRules;
 import io.regent.lab.drill.fault.LostSite;
+import io.regent.lab.drill.fault.TwoKills;
 import io.regent.lab.drill.fault.Victim;
 import io.regent.lab.drill.load.DirectWriter;
 import io.regent.lab.drill.load.DrillClients;
@@ -217,23 +218,18 @@ public final class Drill {
         BrokerView before = awaitHealth(context);
         ActiveController controller =
                 context.controllerWatch().map(ControllerWatch::controller).orElse(before.controller());
-        Casualties casualties =
-                site.orElseGet(() -> Casualties.of(choose(step.victim().in(number), before, controller)));
+        Casualties casualties = site.orElseGet(() -> casualties(step, number, before, controller));
         BrokerAddress victim = casualties.victim();
         boolean recovered = !step.diskFailsIn(number) || new LogDirFault(context, victim).run();
-        // This also moves the observer's connection to a survivor before the clock starts.
-        BrokerView atFault =
-                context.observer().observeWithout(casualties.brokersIn(before)).orElse(before);
-        FailureRules rules = new FailureRules(
-                DrillClients.settingsOf(cluster.clients(), victim.id()),
-                before.live().size(),
-                context.workload().replicationFactor(),
-                context.workload().minInsyncReplicas());
-        DrillRound round = new DrillRound(context, step, number, atFault, controller, casualties, rules);
-        view.round(round.title());
-        view.println(round.expectation());
-        view.println("");
-        RoundResult result = recovered ? round.run() : round.givenUp();
+        RoundResult result;
+        if (recovered && step.fault() instanceof TwoKills kills && !kills.together()) {
+            DrillRound first =
+                    announce(context, step.preparation(TwoKills.KILL), number, before, controller, casualties);
+            result = first.failOver() ? killSuccessor(context, step, number, victim) : first.finish(false);
+        } else {
+            DrillRound round = announce(context, step, number, before, controller, casualties);
+            result = recovered ? round.finish(round.failOver()) : round.givenUp();
+        }
         applications.endRound(result);
         waiter.sleep(QUIET_MS);
         if (site.isPresent() && result.recovered()) {
@@ -241,6 +237,55 @@ public final class Drill {
                     .ifPresent(watch -> watch.moveTo(cluster.zooKeeper().orElseThrow()));
         }
         return result;
+    }
+
+    private Casualties casualties(Step step, int number, BrokerView before, ActiveController controller) {
+        BrokerAddress victim = choose(step.victim().in(number), before, controller);
+        return step.fault() instanceof TwoKills kills && kills.together()
+                ? Casualties.together(victim, choose(new Victim.Follower(), before, controller))
+                : Casualties.of(victim);
+    }
+
+    private RoundResult killSuccessor(DrillContext context, Step step, int number, BrokerAddress dead) {
+        applications.runWithoutFault(step.pauseMs());
+        BrokerView[] last = new BrokerView[1];
+        boolean succeeded = waiter.await(() -> {
+            last[0] = context.observer().observeWithout(dead).orElse(null);
+            return last[0] != null
+                    && last[0].controller().exists()
+                    && last[0].controller().brokerId() != dead.id();
+        });
+        if (!succeeded) {
+            throw new CommandFailure("no broker names an active controller, so the second kill is not injected");
+        }
+        ActiveController controller =
+                context.controllerWatch().map(ControllerWatch::controller).orElse(last[0].controller());
+        Casualties successor = casualties(step, number, last[0], controller).after(dead);
+        DrillRound round = announce(context, step, number, last[0], controller, successor);
+        return round.finish(round.failOver());
+    }
+
+    /** Creates a round, and shows its heading and what is expected. */
+    private DrillRound announce(
+            DrillContext context,
+            Step step,
+            int number,
+            BrokerView before,
+            ActiveController controller,
+            Casualties casualties) {
+        // This also moves the observer's connection to a survivor before the clock starts.
+        BrokerView atFault =
+                context.observer().observeWithout(casualties.brokersIn(before)).orElse(before);
+        FailureRules rules = new FailureRules(
+                DrillClients.settingsOf(cluster.clients(), casualties.victim().id()),
+                before.live().size(),
+                context.workload().replicationFactor(),
+                context.workload().minInsyncReplicas());
+        DrillRound round = new DrillRound(context, step, number, atFault, controller, casualties, rules);
+        view.round(round.title());
+        view.println(round.expectation());
+        view.println("");
+        return round;
     }
 
     private Casualties prepare(DrillContext context, LostSite fault, Victim who) {

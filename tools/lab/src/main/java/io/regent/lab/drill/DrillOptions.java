@@ -34,6 +34,8 @@ final class DrillOptions {
     static final int MAX_BROKERS = 64;
     private static final int ENSEMBLE = 3;
     private static final int MAX_ZOOKEEPERS = 7;
+    private static final int DEFAULT_MIN_ISR = 2;
+    private static final int VOTERS_FOR_TWO_KILLS = 5;
     private static final int DEFAULT_PARTITIONS = 12;
     private static final int MAX_PARTITIONS = 10_000;
     private static final long MAX_RATE = 1_000_000;
@@ -97,9 +99,9 @@ final class DrillOptions {
     @Option(
             names = "--min-insync-replicas",
             paramLabel = "N",
-            defaultValue = "2",
-            description = "The topic's min.insync.replicas (default: 2).")
-    private int minInsyncReplicas;
+            description =
+                    "The topic's min.insync.replicas (default: 2; 1 for --fault second-kill and double-kill with three replicas).")
+    private Integer minInsyncReplicas;
 
     @Option(
             names = "--rate",
@@ -198,7 +200,11 @@ final class DrillOptions {
         requireWithin("--partitions", partitions(), 1, MAX_PARTITIONS);
         requireWithin("--rate", rate == null ? 1 : rate, 1, MAX_RATE);
         requireWithin("--replication-factor", replicationFactor, 1, brokers);
-        requireWithin("--min-insync-replicas", minInsyncReplicas, 1, replicationFactor);
+        requireWithin(
+                "--min-insync-replicas",
+                minInsyncReplicas == null ? DEFAULT_MIN_ISR : minInsyncReplicas,
+                1,
+                replicationFactor);
     }
 
     /**
@@ -217,6 +223,8 @@ final class DrillOptions {
         boolean smallDisk = needs(plan, Need.SMALL_DISK);
         requireWithin("--brokers", size, 1, MAX_BROKERS);
         requireWithin("--zookeepers", servers, 1, MAX_ZOOKEEPERS);
+        optionThatNeeds(plan, Need.TWO_SPARE_REPLICAS)
+                .ifPresent(option -> checkTwoKills(option, size, minInsyncReplicas(plan)));
         checkLoad(size);
         if (past != null && ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             // The brokers inherit this process's limit.
@@ -253,13 +261,13 @@ final class DrillOptions {
                 needs(plan, Need.SLOW_DISKS),
                 needs(plan, Need.PROBES),
                 secure,
-                settings(overrides),
+                settings(plan, overrides),
                 keep,
                 layout,
                 times == Times.usual ? EnsembleTimes.USUAL : EnsembleTimes.RECOMMENDED);
     }
 
-    private Map<String, String> settings(Map<String, String> overrides) {
+    private Map<String, String> settings(DrillPlan plan, Map<String, String> overrides) {
         Map<String, String> settings = new LinkedHashMap<>(overrides);
         if (usesConsumerProtocol()) {
             // By default a group gets one new assignment a second, and most faults would fall between two rebalances.
@@ -267,6 +275,10 @@ final class DrillOptions {
         }
         if (isCrowded()) {
             settings.putIfAbsent("offsets.topic.num.partitions", Integer.toString(CROWDED_OFFSETS_PARTITIONS));
+        }
+        if (needs(plan, Need.TWO_SPARE_REPLICAS)) {
+            // The transaction log has three replicas, whatever the drill's topic has.
+            settings.putIfAbsent("transaction.state.log.min.isr", "1");
         }
         return settings;
     }
@@ -317,6 +329,29 @@ final class DrillOptions {
         }
     }
 
+    private void checkTwoKills(String option, int size, int minIsr) {
+        int left = replicationFactor - 2;
+        if (size <= 2) {
+            throw new CommandFailure(option + " would leave no broker: use --brokers 3");
+        }
+        if (left < 1) {
+            throw new CommandFailure(option + " would leave partitions without a replica: use --replication-factor 3");
+        }
+        if (left < minIsr) {
+            throw new CommandFailure(option + " leaves " + left + " of " + replicationFactor
+                    + " replicas, too few to accept writes: use --min-insync-replicas " + left + ", or more replicas");
+        }
+    }
+
+    private int minInsyncReplicas(DrillPlan plan) {
+        if (minInsyncReplicas != null) {
+            return minInsyncReplicas;
+        }
+        return needs(plan, Need.TWO_SPARE_REPLICAS)
+                ? Math.min(replicationFactor - 2, DEFAULT_MIN_ISR)
+                : DEFAULT_MIN_ISR;
+    }
+
     private void checkDrain(int size) {
         // The internal topics have three replicas, whatever the drill's topic has.
         int least = Math.max(DEFAULT_BROKERS, replicationFactor) + 1;
@@ -359,10 +394,26 @@ final class DrillOptions {
         if (zooKeepers != null && !needs(plan, Need.HOSTS)) {
             throw new CommandFailure("--zookeepers cannot be used in KRaft mode");
         }
+        optionThatNeeds(plan, Need.TWO_SPARE_REPLICAS).ifPresent(option -> {
+            boolean onHosts = needs(plan, Need.HOSTS);
+            Integer voters = onHosts ? zooKeepers : brokers;
+            if (voters == null || voters < VOTERS_FOR_TWO_KILLS) {
+                throw new CommandFailure(option + " would leave KRaft's controllers without a quorum: use "
+                        + (onHosts ? "--zookeepers " : "--brokers ") + VOTERS_FOR_TWO_KILLS);
+            }
+        });
+    }
+
+    private static Optional<String> optionThatNeeds(DrillPlan plan, Need need) {
+        return plan.steps().stream()
+                .map(Step::fault)
+                .filter(fault -> fault.needs().contains(need))
+                .map(fault -> "--fault " + fault.name())
+                .findFirst();
     }
 
     private static boolean needs(DrillPlan plan, Need need) {
-        return plan.steps().stream().anyMatch(step -> step.fault().needs().contains(need));
+        return optionThatNeeds(plan, need).isPresent();
     }
 
     /** Whether {@code --zookeepers} was given. */
@@ -419,7 +470,7 @@ final class DrillOptions {
         return DrillWorkload.onNewTopic(
                 partitions(),
                 replicationFactor,
-                minInsyncReplicas,
+                minInsyncReplicas(plan),
                 rate == null ? defaultRate(plan) : rate,
                 transactions,
                 usesConsumerProtocol());

@@ -12,6 +12,7 @@ import io.regent.lab.drill.fault.RollingRestart;
 import io.regent.lab.drill.fault.Scene;
 import io.regent.lab.drill.fault.Situation;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.fault.TwoKills;
 import io.regent.lab.drill.load.DrillClients;
 import io.regent.lab.drill.load.Gap;
 import io.regent.lab.drill.observe.AllPartitions;
@@ -119,14 +120,13 @@ final class DrillRound implements Scene {
         return site().brokers().contains(controllerBefore.brokerId());
     }
 
-    RoundResult run() {
-        Fault fault = step.fault();
-        boolean recovered;
+    /** Injects the fault, and leaves it in place. Returns whether all partitions accept writes again in time. */
+    boolean failOver() {
         try (ConnectionWatch connection =
                 new ConnectionWatch(context.cluster().clients(), victim, this::connectionClosed)) {
-            strike(fault);
+            strike(step.fault());
             try (EnsembleMarks marks = casualties.zooKeeperLeader().isPresent() ? watchEnsemble() : null) {
-                recovered = awaitRecovery();
+                return awaitRecovery();
             }
         } catch (IOException e) {
             throw new CommandFailure(
@@ -134,6 +134,11 @@ final class DrillRound implements Scene {
                             + e.getMessage(),
                     e);
         }
+    }
+
+    /** Undoes the fault, given the result of {@link #failOver}. */
+    RoundResult finish(boolean recovered) {
+        Fault fault = step.fault();
         if (!recovered) {
             context.ledger().noteSilenceUntil(System.nanoTime());
         }
@@ -314,6 +319,11 @@ final class DrillRound implements Scene {
     }
 
     @Override
+    public Optional<BrokerAddress> killedBefore() {
+        return casualties.killedBefore();
+    }
+
+    @Override
     public BrokerAddress awaitController() {
         ActiveController[] last = new ActiveController[1];
         boolean elected = await(() -> {
@@ -363,7 +373,8 @@ final class DrillRound implements Scene {
 
     /** The first mark is the fault itself, even if a watch saw its effect before the call that caused it returned. */
     private long markNanos(Stage stage) {
-        boolean failsWithTheFirst = step.fault() instanceof LostSite && (stage == Stage.KILLED || stage == Stage.FAULT);
+        boolean failsWithTheFirst = (step.fault() instanceof LostSite || step.fault() instanceof TwoKills)
+                && (stage == Stage.KILLED || stage == Stage.FAULT);
         return shown == 0 || failsWithTheFirst ? timeline.killedNanos() : System.nanoTime();
     }
 

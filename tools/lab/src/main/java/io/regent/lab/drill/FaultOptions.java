@@ -11,6 +11,7 @@ import io.regent.lab.drill.fault.Means;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.fault.PowerCut;
 import io.regent.lab.drill.fault.RollingRestart;
+import io.regent.lab.drill.fault.TwoKills;
 import io.regent.lab.drill.fault.Victim;
 import java.time.Duration;
 import java.util.Iterator;
@@ -33,7 +34,9 @@ final class FaultOptions {
             names = "--fault",
             paramLabel = "FAULT",
             completionCandidates = FaultNames.class,
-            description = "kill (kill -9), stop (controlled shutdown), hang (SIGSTOP), cut (drop all of the broker's"
+            description = "kill (kill -9), second-kill (kill the controller and, while it stays dead, its successor),"
+                    + " double-kill (kill the controller and another broker together),"
+                    + " stop (controlled shutdown), hang (SIGSTOP), cut (drop all of the broker's"
                     + " packets), cut-zookeeper (drop those to and from ZooKeeper), znode (delete /controller), session"
                     + " (expire the controller's session), zookeeper (kill ZooKeeper servers), slow-zookeeper (kill"
                     + " while each disk sync of ZooKeeper takes 2 s), restart (rolling"
@@ -156,7 +159,10 @@ final class FaultOptions {
             return powerCut(common);
         }
         if (victims != null || stagger != null || damaged != null) {
-            throw new CommandFailure("--victims, --stagger and --damaged require --fault power, not " + kind.name());
+            throw new CommandFailure("--victims, --stagger and --damaged require --fault power, not " + kind.name()
+                    + (kind.equals(TwoKills.KILL)
+                            ? "; to kill two brokers, use --fault double-kill or second-kill"
+                            : ""));
         }
         Means shared = common.means != null && common.means.faults().contains(kind.name()) ? common.means : null;
         return switch (kind) {

@@ -22,6 +22,11 @@ public record Step(
     /** Not a multiple of the three kinds of victims, so that each kind loses a log directory at some time. */
     private static final int ROUNDS_PER_DISK_FAILURE = 4;
 
+    /** A fault that prepares this step's own. The user's time limit does not apply to it. */
+    Step preparation(Fault other) {
+        return new Step(other, victim, rounds, pauseMs, OptionalLong.empty(), failingDisks);
+    }
+
     Step withFailingDisks() {
         return new Step(fault, victim, rounds, pauseMs, expectedMs, true);
     }

@@ -1,8 +1,10 @@
 package io.regent.lab.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.lab.drill.load.DrillWorkload;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,5 +30,47 @@ class DrillOptionsTest {
 
         assertThat(workload.partitions()).isEqualTo(partitions);
         assertThat(workload.recordsPerSecond()).isEqualTo(rate);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--fault=kill, 2,",
+        "--fault=second-kill, 1, 1",
+        "--fault=double-kill --brokers=5, 1, 1",
+        "--fault=double-kill --brokers=5 --replication-factor=5, 2, 1",
+        "--fault=second-kill --brokers=5 --replication-factor=5 --min-insync-replicas=3, 3, 1"
+    })
+    void theMinimumIsrAllowsWritesDuringTheFault(String words, int ofTopic, String ofTransactionLog) {
+        DrillOptions options = CommandLine.populateCommand(new DrillOptions(2), words.split(" ", -1));
+        DrillPlan plan = options.plan(null, Optional.empty());
+
+        assertThat(options.workload(plan).minInsyncReplicas()).isEqualTo(ofTopic);
+        assertThat(options.shape(plan, false, Map.of()).overrides().get("transaction.state.log.min.isr"))
+                .isEqualTo(ofTransactionLog);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--fault=second-kill --brokers=2, use --brokers 3",
+        "--fault=double-kill --replication-factor=2, use --replication-factor 3",
+        "--fault=second-kill --min-insync-replicas=2, use --min-insync-replicas 1",
+        "--fault=second-kill --mode=kraft --brokers=4, without a quorum: use --brokers 5",
+        "--fault=double-kill --victim=leader, chooses its own victim",
+        "--fault=double-kill --bootstrap=localhost:9092, cannot be used with --bootstrap",
+        "--victims=2, use --fault double-kill or second-kill"
+    })
+    void twoKillsAreRefusedWhereTheyCannotWork(String words, String error) {
+        assertThatThrownBy(() -> check(words)).hasMessageContaining(error);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--fault=second-kill --mode=zookeeper", "--fault=double-kill --mode=kraft --brokers=5"})
+    void twoKillsArePossibleOnKafka(String words) {
+        assertThat(check(words)).isZero();
+    }
+
+    private static int check(String words) {
+        return CommandLine.populateCommand(new DrillCommand(), ("--check " + words).split(" ", -1))
+                .call();
     }
 }

@@ -76,9 +76,8 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
         return config.containsKey(DETECTION);
     }
 
-    /** One of two brokers has nobody to confirm a death, so it acts only if it may decide alone. */
     private boolean watchesConnections() {
-        return "connection".equals(config.get(DETECTION)) && (brokers != 2 || number(HEARTBEAT) > 0);
+        return "connection".equals(config.get(DETECTION));
     }
 
     private long number(String key) {
@@ -95,7 +94,8 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
 
     /** After the death of a process, while each disk sync of ZooKeeper takes this long. */
     Limit afterDeathWithSlowZooKeeper(long syncMs) {
-        if (!watchesConnections()) {
+        // One of two brokers can confirm a death only through a ZooKeeper that responds promptly.
+        if (!watchesConnections() || brokers == 2) {
             return new Limit(
                     Expectation.NO_LIMIT,
                     afterSession(false).rule() + ", and each write of the failover then waits for ZooKeeper's disks");

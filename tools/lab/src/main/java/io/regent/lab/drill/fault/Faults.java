@@ -23,7 +23,9 @@ public final class Faults {
             new PowerCut(1, 0, 1),
             new Drain(),
             new LostSite(LostSite.Extent.host, Means.kill),
-            new LostSite(LostSite.Extent.zone, Means.kill));
+            new LostSite(LostSite.Extent.zone, Means.kill),
+            new TwoKills(false),
+            new TwoKills(true));
 
     private Faults() {}
 

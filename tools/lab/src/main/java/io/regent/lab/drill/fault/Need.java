@@ -15,6 +15,8 @@ public enum Need {
     RACKS,
     /** A broker without a replica. */
     SPARE_BROKER,
+    /** Partitions that accept writes without two of their replicas. */
+    TWO_SPARE_REPLICAS,
     /** Connections that can be cut. */
     LINKS,
     /** Log directories that can be filled. */

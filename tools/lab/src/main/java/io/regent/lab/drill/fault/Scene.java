@@ -4,6 +4,7 @@ import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.system.Site;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
 
@@ -23,6 +24,9 @@ public interface Scene {
 
     /** The victim, and the nodes that fail with it. */
     Site site();
+
+    /** The broker that was killed in preparation for this round, and is still dead. */
+    Optional<BrokerAddress> killedBefore();
 
     /**
      * The broker that is the active controller now.

@@ -43,6 +43,7 @@ class FaultsTest {
         private int round = 1;
         private String failing = "";
         private FailureRules rules = REGENT;
+        private Optional<BrokerAddress> killedBefore = Optional.empty();
         private Site site = Site.host(2, 3);
 
         @Override
@@ -295,6 +296,11 @@ class FaultsTest {
         }
 
         @Override
+        public Optional<BrokerAddress> killedBefore() {
+            return killedBefore;
+        }
+
+        @Override
         public Site site() {
             return site;
         }
@@ -402,6 +408,25 @@ class FaultsTest {
 
         assertThat(fault.undo(scene)).isTrue();
         assertThat(String.join("; ", scene.events)).isEqualTo(events);
+    }
+
+    @Test
+    void aDoubleKillHitsTheControllerFirstAndStartsBothBrokersAtOnce() {
+        scene.site = new Site(List.of(1, 2), List.of());
+        Faults.named("double-kill").strike(scene);
+
+        assertThat(Faults.named("double-kill").undo(scene)).isTrue();
+        assertThat(scene.events)
+                .containsExactly("kill 2", "kill 1", "supervise 2", "supervise 1", "await 2", "await 1");
+    }
+
+    @Test
+    void thePredecessorReturnsOnlyAfterTheSecondKill() {
+        scene.killedBefore = Optional.of(RecordingScene.broker(3));
+        Faults.named("second-kill").strike(scene);
+
+        assertThat(Faults.named("second-kill").undo(scene)).isTrue();
+        assertThat(scene.events).containsExactly("kill 2", "supervise 3", "supervise 2", "await 3", "await 2");
     }
 
     static List<Fault> all() {

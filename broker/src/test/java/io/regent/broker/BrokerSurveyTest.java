@@ -1,21 +1,21 @@
 package io.regent.broker;
 
-import static io.regent.controller.election.fitness.Right.DESCRIBE_CLUSTER;
-import static io.regent.controller.election.fitness.Right.DESCRIBE_TOPICS;
-import static io.regent.controller.election.fitness.Right.READ_TOPICS;
+import static io.regent.controller.port.Right.DESCRIBE_CLUSTER;
+import static io.regent.controller.port.Right.DESCRIBE_TOPICS;
+import static io.regent.controller.port.Right.READ_TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.FakeAuthorizer.Right;
 import io.regent.common.net.HostResolver;
-import io.regent.controller.election.fitness.BrokerSurvey;
-import io.regent.controller.election.fitness.BrokerSurvey.Permission;
-import io.regent.controller.election.fitness.Fitness;
+import io.regent.controller.election.Fitness;
 import io.regent.controller.link.transport.BrokerConnection;
 import io.regent.controller.link.transport.BrokerTransport;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
 import io.regent.controller.link.transport.NettyTransport;
 import io.regent.controller.link.transport.RightsProbe;
+import io.regent.controller.port.BrokerSurvey;
+import io.regent.controller.port.BrokerSurvey.Permission;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.KnownBrokers;

@@ -96,7 +96,6 @@ class LayersTest {
                     "org.apache.curator..",
                     "io.regent.zk.client",
                     "io.regent.controller.zk..",
-                    "io.regent.controller.election.znode",
                     "io.regent.controller.link",
                     "io.regent.controller.detect");
 

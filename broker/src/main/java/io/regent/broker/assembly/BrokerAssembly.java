@@ -102,7 +102,7 @@ import io.regent.common.EssentialThreads;
 import io.regent.common.ExpiryClock;
 import io.regent.common.HealthFinding;
 import io.regent.common.MonotonicTime;
-import io.regent.controller.loop.port.Replaceability.ControllerKind;
+import io.regent.controller.status.Replaceability.ControllerKind;
 import io.regent.controller.zk.registry.SilenceRecorder;
 import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.BrokerRegistration;

@@ -5,7 +5,7 @@ import io.regent.broker.log.manager.DiskStalls;
 import io.regent.broker.network.Availability;
 import io.regent.common.EssentialThreads;
 import io.regent.common.WakeUp;
-import io.regent.controller.loop.port.Replaceability;
+import io.regent.controller.status.Replaceability;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@ package io.regent.broker.replica;
 import io.regent.broker.replica.AlterPartitionChannel.Confirmed;
 import io.regent.broker.replica.AlterPartitionChannel.Member;
 import io.regent.broker.replica.AlterPartitionChannel.Proposal;
-import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.status.UnreliablePeers;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -5,7 +5,7 @@ import io.regent.broker.log.DiskFullException;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SpaceLevel;
 import io.regent.broker.replica.IsrPolicy.LeaderView;
-import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.WriteRefusal;
 import java.util.Collection;

@@ -3,7 +3,7 @@ package io.regent.broker.replica;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.broker.log.PartitionLog;
-import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.WriteRefusal;
 import java.time.Duration;

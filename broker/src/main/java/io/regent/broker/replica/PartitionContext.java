@@ -3,7 +3,7 @@ package io.regent.broker.replica;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.common.MonotonicTime;
-import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.PartitionId;
 import java.util.Set;
 import java.util.function.LongSupplier;

@@ -2,7 +2,7 @@ package io.regent.broker.assembly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.loop.port.Replaceability;
+import io.regent.controller.status.Replaceability;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

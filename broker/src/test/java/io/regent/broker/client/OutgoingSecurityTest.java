@@ -11,7 +11,7 @@ import io.regent.controller.detect.HeartbeatTimeouts;
 import io.regent.controller.detect.SocketPeerWatch;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.Obstacle;
-import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.port.PeerWatch;
 import io.regent.local.LocalAuthority;
 import io.regent.local.LocalAuthority.Identity;
 import io.regent.local.LocalAuthority.Validity;

@@ -7,7 +7,7 @@ import io.regent.admin.output.Output;
 import io.regent.broker.StartupException;
 import io.regent.broker.security.acl.AclLayout;
 import io.regent.broker.security.token.TokenLayout;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.shared.EntityNames;
 import io.regent.controller.zk.store.ClusterReader;
 import io.regent.metadata.znode.AclChangeZnode;

@@ -11,7 +11,7 @@ import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
-import io.regent.controller.loop.status.PastTerm;
+import io.regent.controller.status.PastTerm;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Incident.Stage;
 import io.regent.metadata.Incident.Step;

@@ -11,7 +11,7 @@ import io.regent.common.net.Route;
 import io.regent.controller.detect.history.SilenceMeter;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.Handshake;
-import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.ArrayList;

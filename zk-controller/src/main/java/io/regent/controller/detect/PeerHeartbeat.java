@@ -7,7 +7,7 @@ import io.netty.channel.EventLoop;
 import io.regent.controller.detect.history.SilenceMeter;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.Handshake;
-import io.regent.controller.loop.port.PeerWatch.ConnectionState;
+import io.regent.controller.port.PeerWatch.ConnectionState;
 import io.regent.metadata.Endpoint;
 import java.util.OptionalLong;
 

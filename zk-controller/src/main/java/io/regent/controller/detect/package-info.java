@@ -1,6 +1,6 @@
 /**
  * This package detects dead processes by their connections, and silent processes by heartbeats, long before their
- * ZooKeeper sessions expire. It only reports them; the package {@code verdict} decides what follows.
+ * ZooKeeper sessions expire. It only reports them; the package {@code membership} decides what follows.
  *
  * <p>Begin with {@code SocketPeerWatch}. {@code SocketEvidence} decides whether closed connections prove a death, and
  * {@code PeerHeartbeat} detects silence.

@@ -1,10 +1,8 @@
 package io.regent.controller.election;
 
-import io.regent.controller.detect.verdict.Peers;
-import io.regent.controller.election.fitness.BrokerSurvey;
-import io.regent.controller.loop.port.LoopPorts;
-import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.state.Resignation;
+import io.regent.controller.membership.Peers;
+import io.regent.controller.port.BrokerSurvey;
+import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.List;
@@ -16,7 +14,7 @@ import java.util.stream.Collectors;
  * Judges whether this node gets responses from enough registered brokers to be the controller. If it fails to reach
  * more than half of them, it lets other nodes run for controller first, since its own network or listener name may be
  * at fault. A broker that is known to refuse this node is left to {@link NodeFitness}: otherwise one misconfigured
- * broker and one dead one would make a healthy node stand back. Used by the loop only.
+ * broker and one dead one would make a healthy node stand back.
  */
 public final class BrokerReachability {
 
@@ -36,36 +34,31 @@ public final class BrokerReachability {
     public static final int FAILED_CHECKS_TO_RESIGN = 10;
 
     private final int nodeId;
-    private final LoopPorts ports;
     private final Peers peers;
     private final BrokerSurveys surveys;
 
     private final Resignation resignation = new Resignation(FAILED_CHECKS_TO_RESIGN);
 
-    public BrokerReachability(int nodeId, LoopPorts ports, Peers peers, BrokerSurveys surveys) {
+    BrokerReachability(int nodeId, Peers peers, BrokerSurveys surveys) {
         this.nodeId = nodeId;
-        this.ports = ports;
         this.peers = peers;
         this.surveys = surveys;
     }
 
-    private PeerWatch.ConnectionState connectionState(BrokerRegistration broker) {
-        if (broker.id() == nodeId) {
-            return PeerWatch.ConnectionState.CONNECTED;
-        }
-        return ports.link().hasUsableListener(broker)
-                ? ports.peers().connectionState(broker.id())
-                : PeerWatch.ConnectionState.FAILED;
+    private PeerWatch.ConnectionState connectionState(BrokerRegistration broker, Step step) {
+        return broker.id() == nodeId
+                ? PeerWatch.ConnectionState.CONNECTED
+                : step.connections().states().get(broker.id());
     }
 
     /** Whether the broker cannot be connected to, or does not respond. */
-    boolean misses(BrokerRegistration broker) {
-        return connectionState(broker) == PeerWatch.ConnectionState.FAILED;
+    boolean misses(BrokerRegistration broker, Step step) {
+        return connectionState(broker, step) == PeerWatch.ConnectionState.FAILED;
     }
 
-    private long missed() {
+    private long missed(Step step) {
         return peers.registered().stream()
-                .filter(this::misses)
+                .filter(broker -> misses(broker, step))
                 .filter(broker -> surveys.last(broker)
                         .filter(BrokerSurvey::refusesConnections)
                         .isEmpty())
@@ -73,9 +66,9 @@ public final class BrokerReachability {
     }
 
     /** Whether at least half of the brokers respond. Needed to take over from another controller. */
-    boolean reachesHalf() {
+    boolean reachesHalf(Step step) {
         long connected = peers.registered().stream()
-                .filter(broker -> connectionState(broker) == PeerWatch.ConnectionState.CONNECTED)
+                .filter(broker -> connectionState(broker, step) == PeerWatch.ConnectionState.CONNECTED)
                 .count();
         return peers.knowsBrokers() && 2 * connected >= peers.registered().size();
     }
@@ -84,27 +77,27 @@ public final class BrokerReachability {
      * Whether more than half of the brokers cannot be connected to, or do not respond. False while the attempts are in
      * progress.
      */
-    boolean missesMost() {
-        return 2 * missed() > peers.registered().size();
+    boolean missesMost(Step step) {
+        return 2 * missed(step) > peers.registered().size();
     }
 
     /**
      * Checks the connections; true if the controller should resign. True only once until more brokers can be reached.
      */
-    public boolean shouldResign() {
-        return resignation.isDue(missesMost());
+    boolean shouldResign(Step step) {
+        return resignation.isDue(missesMost(step));
     }
 
     /**
      * Describes the problem for the operator, with the listener names, since a wrong one is the most frequent cause.
      */
-    public String describe() {
+    String describe(Step step) {
         List<BrokerRegistration> registered = peers.registered();
         Set<String> listeners = registered.stream()
                 .flatMap(broker -> broker.endpoints().stream())
                 .map(Endpoint::listener)
                 .collect(Collectors.toCollection(TreeSet::new));
-        return "it cannot reach " + missed() + " of " + registered.size()
+        return "it cannot reach " + missed(step) + " of " + registered.size()
                 + " brokers on the listener named by its inter.broker.listener.name; their listeners are "
                 + String.join(", ", listeners);
     }

@@ -1,10 +1,6 @@
 package io.regent.controller.election;
 
-import io.regent.controller.election.fitness.BrokerSurvey;
-import io.regent.controller.loop.port.BrokerLink;
-import io.regent.controller.loop.state.CurrentPhase;
-import io.regent.controller.loop.state.Inbound;
-import io.regent.controller.loop.state.LoopPhase;
+import io.regent.controller.port.BrokerSurvey;
 import io.regent.metadata.BrokerRegistration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,12 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 
 /**
  * Keeps a survey of each broker. A registration is surveyed once, and again while the result is one that can change
- * without a restart of the broker. Used by the loop only.
+ * without a restart of the broker.
  */
 public final class BrokerSurveys {
 
@@ -37,41 +32,31 @@ public final class BrokerSurveys {
         private long repetitions;
     }
 
-    private final BrokerLink link;
-    private final CurrentPhase phase;
-    private final Consumer<Inbound> inbox;
     private final Map<BrokerRegistration, Entry> entries = new HashMap<>();
-
-    /** @param inbox receives the results, from any thread */
-    public BrokerSurveys(BrokerLink link, CurrentPhase phase, Consumer<Inbound> inbox) {
-        this.link = link;
-        this.phase = phase;
-        this.inbox = inbox;
-    }
 
     /**
      * Sets the brokers to survey, and forgets all others.
      *
      * @return whether a registration is new
      */
-    boolean cover(Collection<BrokerRegistration> brokers) {
+    boolean cover(Collection<BrokerRegistration> brokers, Step step) {
         entries.keySet().retainAll(Set.copyOf(brokers));
         List<BrokerRegistration> added =
                 brokers.stream().filter(broker -> !entries.containsKey(broker)).toList();
         for (BrokerRegistration broker : added) {
             entries.put(broker, new Entry());
-            survey(broker);
+            survey(broker, step);
         }
         return !added.isEmpty();
     }
 
-    private void survey(BrokerRegistration broker) {
-        if (entries.containsKey(broker) && !phase.is(LoopPhase.CLOSED)) {
-            var unused = link.survey(broker).thenAccept(result -> inbox.accept(new Inbound.Surveyed(result)));
+    void survey(BrokerRegistration broker, Step step) {
+        if (entries.containsKey(broker)) {
+            step.add(new ElectionEffect.Survey(broker));
         }
     }
 
-    void surveyed(BrokerSurvey result) {
+    void surveyed(BrokerSurvey result, Step step) {
         Entry entry = entries.get(result.broker());
         if (entry == null) {
             return;
@@ -80,16 +65,16 @@ public final class BrokerSurveys {
         entry.pending = false;
         boolean couldNotAsk = result.failure().isPresent() && !result.failedBy(BrokerSurvey.Cause.NO_LISTENER);
         if (couldNotAsk || result.clusterAction() == BrokerSurvey.Permission.DENIED) {
-            repeat(result.broker());
+            repeat(result.broker(), step);
         }
     }
 
     /** Surveys the broker again after its back-off, unless that is under way. */
-    void repeat(BrokerRegistration broker) {
+    void repeat(BrokerRegistration broker, Step step) {
         Entry entry = entries.get(broker);
         if (entry != null && !entry.pending) {
             entry.pending = true;
-            phase.afterInAnyPhase(BACKOFF.backoff(entry.repetitions++), () -> survey(broker));
+            step.after(BACKOFF.backoff(entry.repetitions++), new ElectionEvent.SurveyDue(broker));
         }
     }
 

@@ -1,13 +1,9 @@
 package io.regent.controller.election;
 
-import io.regent.controller.detect.verdict.Peers;
-import io.regent.controller.election.fitness.BrokerSurvey;
-import io.regent.controller.election.fitness.Fitness;
-import io.regent.controller.loop.port.BrokerLink;
-import io.regent.controller.loop.state.Candidacy;
-import io.regent.controller.loop.state.CurrentPhase;
-import io.regent.controller.loop.state.NodeSettings;
-import io.regent.controller.loop.state.Resignation;
+import io.regent.controller.membership.Peers;
+import io.regent.controller.port.BrokerSurvey;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.NodeSettings;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.Finding;
@@ -19,9 +15,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What {@link Fitness} says about this node now, and what follows from that for its candidacy. Used by the loop only.
- */
+/** What {@link Fitness} says about this node now, and what follows from that for its candidacy. */
 public final class NodeFitness {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeFitness.class);
@@ -30,8 +24,6 @@ public final class NodeFitness {
     public static final int FAILED_CHECKS_TO_RESIGN = 5;
 
     private final NodeSettings settings;
-    private final BrokerLink link;
-    private final CurrentPhase phase;
     private final Peers peers;
     private final BrokerReachability reachability;
     private final BrokerSurveys surveys;
@@ -44,18 +36,8 @@ public final class NodeFitness {
     /** Whether the findings were made while most heartbeats failed. */
     private boolean missedMost;
 
-    private boolean reviewPending;
-
-    public NodeFitness(
-            NodeSettings settings,
-            BrokerLink link,
-            CurrentPhase phase,
-            Peers peers,
-            BrokerReachability reachability,
-            BrokerSurveys surveys) {
+    NodeFitness(NodeSettings settings, Peers peers, BrokerReachability reachability, BrokerSurveys surveys) {
         this.settings = settings;
-        this.link = link;
-        this.phase = phase;
         this.peers = peers;
         this.reachability = reachability;
         this.surveys = surveys;
@@ -69,21 +51,22 @@ public final class NodeFitness {
      * A node that is only a broker needs to know no more than the versions of Apache Kafka's brokers. A node's own
      * broker is surveyed unless the node is alone, and so has nobody to give way to.
      */
-    public void registrationsChanged() {
+    void registrationsChanged(Step step) {
         outdated = true;
         boolean surveysItself =
                 hasControllerRole() && peers.nodes().stream().anyMatch(node -> node.id() != settings.nodeId());
-        if (surveys.cover(peers.registered().stream()
+        List<BrokerRegistration> surveyed = peers.registered().stream()
                 .filter(broker -> broker.id() != settings.nodeId() || surveysItself)
                 .filter(broker -> hasControllerRole() || broker.tag().isEmpty())
-                .toList())) {
+                .toList();
+        if (surveys.cover(surveyed, step)) {
             resignation.allowAgain();
         }
     }
 
-    public void surveyed(BrokerSurvey survey) {
+    void surveyed(BrokerSurvey survey, Step step) {
         outdated = true;
-        surveys.surveyed(survey);
+        surveys.surveyed(survey, step);
     }
 
     /**
@@ -101,19 +84,13 @@ public final class NodeFitness {
                 : BrokerSurvey.lowestProtocol(others);
     }
 
-    /** The current findings, the most serious first. */
+    /** The findings as last judged, the most serious first. */
     public List<Finding> findings() {
-        if (outdated) {
-            judge();
-        }
         return findings;
     }
 
     /** The brokers whose last survey {@linkplain BrokerSurvey#hasUncappedMinIsr says so}. */
     public Set<Integer> withUncappedMinIsr() {
-        if (outdated) {
-            judge();
-        }
         return withUncappedMinIsr;
     }
 
@@ -122,9 +99,10 @@ public final class NodeFitness {
         return disqualification.map(Finding::message);
     }
 
-    boolean hasErrors() {
-        reviewHeartbeats();
-        return findings().stream().anyMatch(finding -> finding.level() == Finding.Level.ERROR);
+    boolean hasErrors(Step step) {
+        reviewHeartbeats(step);
+        judgeIfOutdated(step);
+        return findings.stream().anyMatch(finding -> finding.level() == Finding.Level.ERROR);
     }
 
     /** Whether the last survey of this node's own broker found nobody at its advertised address. */
@@ -139,45 +117,49 @@ public final class NodeFitness {
      * Whether all is known that can be known. The survey of a broker that does not respond to heartbeats is not
      * awaited.
      */
-    boolean isKnown() {
+    boolean isKnown(Step step) {
         boolean listenersMatter = peers.registered().stream()
                 .flatMap(broker -> surveys.last(broker).stream())
                 .anyMatch(survey -> survey.controllerListener().isPresent());
         return !(listenersMatter && ownListeners().isEmpty())
-                && peers.live().stream().noneMatch(broker -> surveys.awaits(broker) && !reachability.misses(broker));
+                && peers.live().stream()
+                        .noneMatch(broker -> surveys.awaits(broker) && !reachability.misses(broker, step));
     }
 
     /** One periodic check of the active controller; returns the reason if it should resign. */
-    public Optional<String> reasonToResign() {
+    Optional<String> reasonToResign(Step step) {
+        if (reachability.shouldResign(step)) {
+            return Optional.of(reachability.describe(step));
+        }
 
         // Only new connections to all brokers show whether this node is at fault, as when its certificate has expired.
-        if (!link.refusingBrokers().isEmpty()) {
-            peers.registered().forEach(surveys::repeat);
+        if (step.connections().isRefused()) {
+            peers.registered().forEach(broker -> surveys.repeat(broker, step));
         }
-        boolean failed = hasErrors() && disqualification.isPresent();
+        boolean failed = hasErrors(step) && disqualification.isPresent();
         return resignation.isDue(failed) ? disqualification() : Optional.empty();
     }
 
     /** Heartbeats raise no event when they succeed again, so a finding that rests on them is reviewed until they do. */
-    private void reviewHeartbeats() {
-        boolean missesMost = reachability.missesMost();
+    void reviewHeartbeats(Step step) {
+        boolean missesMost = reachability.missesMost(step);
         outdated |= missesMost != missedMost;
         missedMost = missesMost;
-        if (missesMost && !reviewPending) {
-            reviewPending = true;
-            phase.afterInAnyPhase(BrokerReachability.CHECK_MS, () -> {
-                reviewPending = false;
-                reviewHeartbeats();
-            });
+        if (missesMost) {
+            step.afterUnlessPending(BrokerReachability.CHECK_MS, ElectionEvent.Timer.HEARTBEAT_REVIEW);
         }
     }
 
-    private void judge() {
+    void judgeIfOutdated(Step step) {
+        if (!outdated) {
+            return;
+        }
+        Optional<String> principal = step.connections().principal();
         List<BrokerRegistration> brokers = peers.registered();
         Fitness.Node node = new Fitness.Node(
-                settings.nodeId(), !settings.controllerOnly(), hasControllerRole(), ownListeners(), link.principal());
-        List<Finding> found =
-                Fitness.of(node, brokers.stream().map(this::current).toList());
+                settings.nodeId(), !settings.controllerOnly(), hasControllerRole(), ownListeners(), principal);
+        List<Finding> found = Fitness.of(
+                node, brokers.stream().map(broker -> current(broker, step)).toList());
         found.stream().filter(this::isNew).forEach(this::log);
         findings = found;
         withUncappedMinIsr = brokers.stream()
@@ -195,12 +177,12 @@ public final class NodeFitness {
     /**
      * Heartbeats are more recent than a survey that once succeeded. A node's own broker may not accept connections yet.
      */
-    private BrokerSurvey current(BrokerRegistration broker) {
+    private BrokerSurvey current(BrokerRegistration broker, Step step) {
         BrokerSurvey last = surveys.last(broker).orElseGet(() -> BrokerSurvey.blank(broker));
         if (broker.id() == settings.nodeId() && last.failedBy(BrokerSurvey.Cause.UNREACHABLE)) {
             return BrokerSurvey.blank(broker);
         }
-        return missedMost && last.failure().isEmpty() && reachability.misses(broker)
+        return missedMost && last.failure().isEmpty() && reachability.misses(broker, step)
                 ? BrokerSurvey.failed(broker, BrokerSurvey.Cause.UNREACHABLE, "no response to heartbeats")
                 : last;
     }

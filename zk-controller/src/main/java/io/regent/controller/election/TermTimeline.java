@@ -1,14 +1,14 @@
 package io.regent.controller.election;
 
 import io.regent.controller.core.decision.Term;
-import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.port.PeerWatch;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Logs the stages of each term, one line a stage with its duration.
+ * Logs the changes of this node's role. The loop adds the stages of each term to the same logger.
  *
  * <pre>
  * [Controller id=2] controller 1 is suspected; replacing it: ...
@@ -21,8 +21,6 @@ import org.slf4j.event.Level;
  * [Controller id=2 epoch=5] reloading the cluster state and continuing under the next controller epoch: ...
  * [Controller id=2 epoch=6] resigned: ...
  * </pre>
- *
- * Used by the loop only.
  */
 public final class TermTimeline {
 
@@ -33,7 +31,7 @@ public final class TermTimeline {
 
     private final int nodeId;
 
-    public TermTimeline(int nodeId) {
+    TermTimeline(int nodeId) {
         this.nodeId = nodeId;
     }
 
@@ -43,28 +41,6 @@ public final class TermTimeline {
                 nodeId,
                 dead.brokerId(),
                 dead.evidence());
-    }
-
-    public void replacesLeaders(Term term, PeerWatch.Dead dead) {
-        LOG.warn(
-                "[{}] broker {} is suspected; electing new leaders for its partitions: {}",
-                term,
-                dead.brokerId(),
-                dead.evidence());
-    }
-
-    public void keepsLeaders(Term term, PeerWatch.Dead dead) {
-        LOG.warn(
-                "[{}] broker {} is silent: {}. It remains the leader of its partitions until its ZooKeeper session expires,"
-                        + " because it or another silent Apache Kafka broker may still be serving clients behind a"
-                        + " network partition",
-                term,
-                dead.brokerId(),
-                dead.evidence());
-    }
-
-    public void noLongerSuspected(Term term, int brokerId, String reason) {
-        LOG.warn("[{}] broker {} is no longer suspected: {}", term, brokerId, reason);
     }
 
     /** @param inMs 0 for a takeover now; otherwise the wait after too many recent takeovers */
@@ -79,8 +55,8 @@ public final class TermTimeline {
                     "[Controller id={}] this node is the preferred controller, but took over {} times within {} s;"
                             + " leaving broker {} as the controller for {} ms",
                     nodeId,
-                    PreferredTakeover.MAX_TAKEOVERS,
-                    PreferredTakeover.WINDOW_MS / 1_000,
+                    Candidate.MAX_TAKEOVERS,
+                    Candidate.TAKEOVERS_WINDOW_MS / 1_000,
                     owner.orElse(-1),
                     inMs);
         }
@@ -104,37 +80,11 @@ public final class TermTimeline {
                 owner.isPresent() ? "broker " + owner.getAsInt() : "an unknown node (the znode cannot be parsed)");
     }
 
-    void elected(Term term, long tookMs) {
-        LOG.info("[{}] elected in {} ms", term, tookMs);
-    }
-
-    void loaded(Term term, int topics, int partitions, int brokers, long tookMs) {
-        LOG.info(
-                "[{}] loaded {} topics with {} partitions and {} brokers in {} ms",
-                term,
-                topics,
-                partitions,
-                brokers,
-                tookMs);
-    }
-
-    void decided(Term term, int changes, long tookMs) {
-        LOG.info("[{}] decided {} changes in {} ms", term, changes, tookMs);
-    }
-
-    void committed(Term term, int commits, long tookMs) {
-        LOG.info("[{}] wrote {} commits to ZooKeeper in {} ms", term, commits, tookMs);
-    }
-
-    void announced(Term term, int brokers, long tookMs) {
-        LOG.info("[{}] announced to {} brokers in {} ms", term, brokers, tookMs);
-    }
-
-    public void renews(Term term, String reason) {
+    void renews(Term term, String reason) {
         LOG.warn("[{}] reloading the cluster state and continuing under the next controller epoch: {}", term, reason);
     }
 
-    public void resigned(Term term, String reason) {
+    void resigned(Term term, String reason) {
         LOG.atLevel(reason.equals(SHUTDOWN) ? Level.INFO : Level.WARN).log("[{}] resigned: {}", term, reason);
     }
 }

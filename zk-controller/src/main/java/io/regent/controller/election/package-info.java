@@ -1,7 +1,8 @@
 /**
- * This package decides when this node races for {@code /controller}, and when it is no longer fit to hold it. It runs
- * on the loop's thread, and does no IO of its own.
+ * This package decides when this node races for {@code /controller}, and when it gives it up. It runs on the loop's
+ * thread, reads the membership's {@code Peers}, and calls no port and no listener.
  *
- * <p>Begin with {@code Candidate}. The race itself is in the package {@code znode}.
+ * <p>Begin with {@code Election}, its only entrance, and the examples in {@code scenarios/election}. The race itself is
+ * in {@code zk.election}, and the leaders of partitions are elected in {@code core.leadership}.
  */
 package io.regent.controller.election;

@@ -10,7 +10,7 @@ import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
 import io.regent.controller.link.transport.Obstacle;
 import io.regent.controller.link.transport.Obstacles;
-import io.regent.controller.loop.port.LinkEvent;
+import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;

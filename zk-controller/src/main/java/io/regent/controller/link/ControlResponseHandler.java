@@ -4,7 +4,7 @@ import io.regent.controller.core.decision.StopReplica;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.link.transport.BrokerResponse;
-import io.regent.controller.loop.port.LinkEvent;
+import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;

@@ -1,8 +1,8 @@
 package io.regent.controller.link;
 
 import io.regent.controller.core.event.Event;
-import io.regent.controller.election.fitness.Right;
-import io.regent.controller.loop.port.LinkEvent;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.port.Right;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LogEnd;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.link.transport.BrokerConnection;
 import io.regent.controller.link.transport.BrokerTransport;
-import io.regent.controller.loop.port.LinkEvent;
+import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.KnownBrokers;

@@ -17,7 +17,7 @@ import io.regent.controller.core.event.Outcome;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.link.transport.Body;
 import io.regent.controller.link.transport.LinkSettings;
-import io.regent.controller.loop.port.LinkEvent;
+import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;

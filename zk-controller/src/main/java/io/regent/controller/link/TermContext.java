@@ -2,7 +2,7 @@ package io.regent.controller.link;
 
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.link.transport.LinkSettings;
-import io.regent.controller.loop.port.LinkEvent;
+import io.regent.controller.port.LinkEvent;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 

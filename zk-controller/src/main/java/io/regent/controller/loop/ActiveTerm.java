@@ -8,13 +8,10 @@ import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.leadership.PendingElections;
-import io.regent.controller.detect.verdict.AvoidedBrokers;
-import io.regent.controller.detect.verdict.Peers;
-import io.regent.controller.loop.port.Delays;
-import io.regent.controller.loop.port.LinkEvent;
-import io.regent.controller.loop.port.LoopPorts;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.status.TermObserver;
+import io.regent.controller.membership.Peers;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterDelta;
 import io.regent.metadata.ClusterImage;
@@ -23,7 +20,6 @@ import io.regent.metadata.PartitionSet;
 import io.regent.metadata.ProtocolLevel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -63,7 +59,7 @@ final class ActiveTerm {
     private final LoopPorts ports;
     private final Peers peers;
     private final AvoidedBrokers avoided;
-    private final TermObserver observer;
+    private final TermClock clock;
     private final CommitQueue commits;
     private final ComparisonTimer comparisonTimer;
     private final StateChangeLog stateChangeLog;
@@ -109,19 +105,18 @@ final class ActiveTerm {
             Core core,
             LoopPorts ports,
             Peers peers,
-            AvoidedBrokers avoided,
             StoredStates storedStates,
             Delays delays,
-            TermObserver observer,
+            TermClock clock,
             long recoveryTimeoutMs) {
         this.comparisonTimer = new ComparisonTimer(recoveryTimeoutMs, delays, this::add);
         this.term = term;
         this.core = core;
         this.ports = ports;
         this.peers = peers;
-        this.avoided = avoided;
+        this.avoided = new AvoidedBrokers(ports, peers);
         this.storedStates = storedStates;
-        this.observer = observer;
+        this.clock = clock;
         this.stateChangeLog = new StateChangeLog(term);
         this.receivers = new Receivers(term, ports.link(), delays);
         this.handovers = new HandoverPacer(term, ports.timers(), delays, receivers, this::add);
@@ -132,7 +127,7 @@ final class ActiveTerm {
     private void announce(Announcements announcements) {
         if (!announcements.isEmpty()) {
             ports.link().announce(term, announcements);
-            observer.announcing();
+            clock.announcing();
         }
     }
 
@@ -144,8 +139,13 @@ final class ActiveTerm {
         return image;
     }
 
-    /** Announces the new controller to these brokers while the cluster is still being loaded. */
-    void announceController(Collection<BrokerRegistration> live) {
+    /** Passes on the live brokers. Until the cluster is loaded, they are only told who the controller is. */
+    void observeBrokers() {
+        if (loaded) {
+            add(peers.observation());
+            return;
+        }
+        List<BrokerRegistration> live = peers.live();
         ports.link().setLiveBrokers(term, live);
         announce(core.controllerAnnouncement(live));
     }
@@ -262,7 +262,7 @@ final class ActiveTerm {
         } else {
             decide();
         }
-        observer.worked(ports.timers().nowNanos() - sinceNanos, !isDecided);
+        clock.worked(ports.timers().nowNanos() - sinceNanos, !isDecided);
     }
 
     /** Puts a change of the avoided brokers ahead of all waiting events but the first of the term. */
@@ -284,12 +284,12 @@ final class ActiveTerm {
         if (next.request() != NO_REQUEST) {
             waitingRequests--;
         }
-        observer.deciding(next.event(), ports.timers().nowMs() - next.sinceMs());
+        clock.deciding(next.event(), ports.timers().nowMs() - next.sinceMs());
         Decision decision = decide(next);
         image = decision.image();
         warnings.due(decision.followUps().warnings(), ports.timers().nowMs())
                 .forEach(warning -> LOG.warn("[{}] {}", term, warning));
-        observer.decided(decision);
+        clock.decided(decision);
         if (decision.beginsTerm()
                 || !decision.delta().brokers().isEmpty()
                 || !image.suspected().equals(decision.delta().before().suspected())) {
@@ -390,7 +390,7 @@ final class ActiveTerm {
         if (decision.beginsTerm()) {
             storedStates.firstDurable();
         }
-        observer.durable(decision, commitCount);
+        clock.durable(decision, commitCount);
         pacer.durable(event.event(), decision);
         handovers.durable(
                 event.event(),

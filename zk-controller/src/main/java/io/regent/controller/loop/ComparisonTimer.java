@@ -1,7 +1,6 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.core.event.Event;
-import io.regent.controller.loop.port.Delays;
 import java.util.function.Consumer;
 
 /**

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Makes the decisions of one term: the {@link Controller}, or a test's replacement. */
-interface Core {
+public interface Core {
 
     Decision step(ClusterImage now, Event event);
 
@@ -29,10 +29,6 @@ interface Core {
 
     interface Factory {
         Core of(Term term);
-    }
-
-    static Core of(Controller controller) {
-        return of(controller, Set::of);
     }
 
     static Core of(Controller controller, Supplier<Set<String>> idleTopics) {

@@ -1,9 +1,9 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.core.decision.Term;
-import io.regent.controller.detect.verdict.Peers;
-import io.regent.controller.loop.port.CoordinationStore;
-import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.membership.Peers;
+import io.regent.controller.port.CoordinationStore;
+import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;

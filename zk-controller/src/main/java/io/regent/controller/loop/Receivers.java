@@ -1,9 +1,8 @@
 package io.regent.controller.loop;
 
 import io.regent.controller.core.decision.Term;
-import io.regent.controller.loop.port.BrokerLink;
-import io.regent.controller.loop.port.Delays;
-import io.regent.controller.loop.port.LinkEvent;
+import io.regent.controller.port.BrokerLink;
+import io.regent.controller.port.LinkEvent;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

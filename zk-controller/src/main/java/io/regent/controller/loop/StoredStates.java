@@ -1,7 +1,5 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.loop.port.Delays;
-
 /**
  * Decides when a term announces the stored states without waiting for the writes of its first decision. Normally it
  * does not: the new leaders are more urgent, and all else follows them. But the term before may have stored new leaders

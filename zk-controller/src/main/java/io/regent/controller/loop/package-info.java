@@ -1,8 +1,7 @@
 /**
- * This package is the controller's event loop. On one thread, it runs for controller, passes events to the pure core,
- * commits the decisions in order, and resigns.
+ * This package feeds the membership, the election and the core on one thread, and carries out what they return.
  *
- * <p>Begin with {@code ControllerLoop}, which describes the phases of a node. {@code Candidate} decides when the node
- * runs for controller, and {@code ActiveTerm} holds the state of one term.
+ * <p>Begin with {@code ControllerLoop}, which routes. {@code TermRunner} begins and ends each {@code ActiveTerm}, which
+ * passes events to the core. Its {@code CommitQueue} writes each decision before it is announced.
  */
 package io.regent.controller.loop;

@@ -25,7 +25,7 @@ import io.regent.controller.link.transport.ConnectionSecurity;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
 import io.regent.controller.link.transport.Obstacle;
-import io.regent.controller.loop.port.LinkEvent;
+import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;

@@ -3,7 +3,7 @@ package io.regent.controller.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.event.Event;
-import io.regent.controller.loop.port.LinkEvent;
+import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;

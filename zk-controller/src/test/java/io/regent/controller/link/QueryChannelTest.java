@@ -11,7 +11,7 @@ import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
-import io.regent.controller.loop.port.LinkEvent;
+import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LogEnd;

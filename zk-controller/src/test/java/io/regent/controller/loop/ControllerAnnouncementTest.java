@@ -6,12 +6,13 @@ import io.regent.controller.core.Controller;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.PartitionSet;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class ControllerAnnouncementTest extends LoopFixture {
                 NODE,
                 Candidacy.ORDINARY,
                 false,
-                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty())));
+                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
         deliver(new StoreEvent.SessionStarted());
     }
 

@@ -2,10 +2,11 @@ package io.regent.controller.loop;
 
 import static org.awaitility.Awaitility.await;
 
+import io.regent.controller.ControllerNode;
 import io.regent.controller.core.decision.ControllerSettings;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
-import io.regent.controller.loop.state.NodeSettings;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.NodeSettings;
+import io.regent.controller.port.StoreEvent;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

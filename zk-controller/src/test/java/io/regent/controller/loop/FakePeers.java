@@ -1,6 +1,6 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.BrokerRegistration;
 import java.util.Collection;
 import java.util.HashMap;

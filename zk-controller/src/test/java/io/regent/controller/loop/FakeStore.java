@@ -2,9 +2,9 @@ package io.regent.controller.loop;
 
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.Write;
-import io.regent.controller.loop.port.CoordinationStore;
-import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.CoordinationStore;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.PlanHead;
 import java.util.ArrayList;
 import java.util.List;

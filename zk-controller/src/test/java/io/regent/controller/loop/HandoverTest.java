@@ -14,9 +14,9 @@ import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Outcome;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.core.incident.IncidentTracker;
-import io.regent.controller.loop.port.LinkEvent;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.BrokerRegistration;
@@ -302,7 +302,7 @@ class HandoverTest extends LoopFixture {
                 1,
                 Candidacy.ORDINARY,
                 false,
-                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty())));
+                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
         List<TopicImage> topics = new ArrayList<>();
         partitionCounts.forEach((name, count) -> {
             Assignment[] assignments = new Assignment[count];

@@ -8,13 +8,13 @@ import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.core.incident.IncidentTracker;
 import io.regent.controller.core.incident.Sighting;
-import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.port.SilenceReports;
-import io.regent.controller.loop.port.SilenceReportsTest;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
-import io.regent.controller.loop.state.NodeSettings;
-import io.regent.controller.loop.status.Sightings;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.NodeSettings;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.SilenceReports;
+import io.regent.controller.port.SilenceReportsTest;
+import io.regent.controller.port.StoreEvent;
+import io.regent.controller.status.Sightings;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Incident;
@@ -51,7 +51,7 @@ class IncidentsTest extends PeerFixture {
         NodeSettings settings = new NodeSettings(
                 1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, false, onlyObserves);
         history.sightings().open();
-        start(settings, term -> Core.of(settings.newController(term)));
+        start(settings, term -> Core.of(settings.newController(term), Set::of));
         deliver(new StoreEvent.SessionStarted(), observed(1, 2, 3));
     }
 

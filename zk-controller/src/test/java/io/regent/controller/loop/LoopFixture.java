@@ -3,12 +3,12 @@ package io.regent.controller.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.decision.ControllerSettings;
-import io.regent.controller.loop.port.LoopPorts;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
-import io.regent.controller.loop.state.NodeSettings;
-import io.regent.controller.loop.status.ControllerMetrics;
-import io.regent.controller.loop.status.TermHistory;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.NodeSettings;
+import io.regent.controller.port.StoreEvent;
+import io.regent.controller.status.ControllerMetrics;
+import io.regent.controller.status.TermHistory;
 import org.junit.jupiter.api.AfterEach;
 
 /** A loop with fake ports and a fake clock, which runs on the test's thread. */

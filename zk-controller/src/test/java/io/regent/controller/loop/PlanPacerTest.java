@@ -13,8 +13,8 @@ import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.StoredHistory;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerMarks;
@@ -62,7 +62,8 @@ class PlanPacerTest extends LoopFixture {
                 1,
                 Candidacy.ORDINARY,
                 false,
-                term -> observed(Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()))));
+                term -> observed(
+                        Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of)));
         int partitions = 300;
         Assignment[] assignments = new Assignment[partitions];
         PartitionState[] states = new PartitionState[partitions];

@@ -6,12 +6,12 @@ import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.BrokerReachability;
-import io.regent.controller.election.PreferredTakeover;
-import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.port.SilenceReports;
-import io.regent.controller.loop.port.SilenceReportsTest;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.election.Candidate;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.SilenceReports;
+import io.regent.controller.port.SilenceReportsTest;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Arrays;
@@ -115,14 +115,14 @@ class PreferredControllerTest extends LoopFixture {
     void takeoversPauseWhenTheNodeKeepsLosingTheController() {
         start(Candidacy.PREFERRED);
         deliver(preferred(NODE));
-        for (int i = 0; i < 2 * PreferredTakeover.MAX_TAKEOVERS; i++) {
+        for (int i = 0; i < 2 * Candidate.MAX_TAKEOVERS; i++) {
             deliver(lostTo(1));
         }
-        assertThat(store.takenOverFrom).hasSize(PreferredTakeover.MAX_TAKEOVERS);
+        assertThat(store.takenOverFrom).hasSize(Candidate.MAX_TAKEOVERS);
 
-        timers.pass(PreferredTakeover.WINDOW_MS);
+        timers.pass(Candidate.TAKEOVERS_WINDOW_MS);
         run();
-        assertThat(store.takenOverFrom).hasSize(PreferredTakeover.MAX_TAKEOVERS + 1);
+        assertThat(store.takenOverFrom).hasSize(Candidate.MAX_TAKEOVERS + 1);
     }
 
     @Test

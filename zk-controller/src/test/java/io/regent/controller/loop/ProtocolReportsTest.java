@@ -3,8 +3,8 @@ package io.regent.controller.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.event.Event;
-import io.regent.controller.election.fitness.BrokerSurvey;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.BrokerSurvey;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.ProtocolLevel;
 import java.util.HashMap;
 import java.util.List;

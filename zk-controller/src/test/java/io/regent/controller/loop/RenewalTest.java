@@ -7,8 +7,9 @@ import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.StoredHistory;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.election.Incumbent;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.ArrayList;
@@ -89,15 +90,15 @@ class RenewalTest extends LoopFixture {
 
     @Test
     void aNodeWhoseCommitsKeepCollidingResigns() {
-        for (int i = 0; i < ControllerLoop.MAX_RENEWALS; i++) {
+        for (int i = 0; i < Incumbent.MAX_RENEWALS; i++) {
             collide();
             beElected();
         }
-        assertThat(store.renewals).hasSize(ControllerLoop.MAX_RENEWALS);
+        assertThat(store.renewals).hasSize(Incumbent.MAX_RENEWALS);
         assertThat(store.resignations).isEmpty();
 
         collide();
-        assertThat(store.renewals).hasSize(ControllerLoop.MAX_RENEWALS);
+        assertThat(store.renewals).hasSize(Incumbent.MAX_RENEWALS);
         assertThat(store.resignations).containsExactly(term());
     }
 }

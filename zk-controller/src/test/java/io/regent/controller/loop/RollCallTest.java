@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.Event;
-import io.regent.controller.detect.verdict.DeathReports;
-import io.regent.controller.detect.verdict.RollCalls;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.membership.DeathReports;
+import io.regent.controller.membership.RollCalls;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.RollCall;
 import java.util.List;
 import java.util.OptionalInt;
@@ -200,6 +200,8 @@ class RollCallTest extends PeerFixture {
     @CsvSource({"2, false, false", "2, true, true", "3, true, false"})
     void aNodeActsWithoutAnAnswerOnlyIfItHasOnePeerAndMayDecideAlone(int nodes, boolean decidesAlone, boolean acts) {
         peers.decidesAlone = decidesAlone;
+        // The loop reads this setting when it is created.
+        start();
         deliver(observed(IntStream.rangeClosed(1, nodes).toArray()), new StoreEvent.ElectionLost(OptionalInt.of(2)));
 
         die(2);

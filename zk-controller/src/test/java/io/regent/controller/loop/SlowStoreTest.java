@@ -10,8 +10,9 @@ import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.BrokerReachability;
 import io.regent.controller.election.Candidate;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.election.Incumbent;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
@@ -48,7 +49,7 @@ class SlowStoreTest extends LoopFixture {
             if (coreCannotBeMade) {
                 throw new IllegalStateException("no core");
             }
-            return Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()));
+            return Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of);
         });
         deliver(new StoreEvent.SessionStarted());
     }
@@ -134,12 +135,12 @@ class SlowStoreTest extends LoopFixture {
     @Test
     void aNodeThatCannotLoadTheClusterResignsAndAllowsItsNextTermTwiceTheTime() {
         deliver(new StoreEvent.Elected(FIRST));
-        pass(ControllerLoop.FIRST_LOAD_TIMEOUT_MS);
+        pass(Incumbent.FIRST_LOAD_TIMEOUT_MS);
         assertThat(store.resignations).containsExactly(FIRST);
 
         pass(BrokerReachability.HEAD_START_MS);
         deliver(new StoreEvent.Elected(SECOND));
-        pass(2 * ControllerLoop.FIRST_LOAD_TIMEOUT_MS - 1);
+        pass(2 * Incumbent.FIRST_LOAD_TIMEOUT_MS - 1);
         assertThat(store.resignations).containsExactly(FIRST);
         pass(1);
         assertThat(store.resignations).containsExactly(FIRST, SECOND);

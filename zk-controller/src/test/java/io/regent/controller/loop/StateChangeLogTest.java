@@ -11,8 +11,8 @@ import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.StoredHistory;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionState;
@@ -45,7 +45,7 @@ class StateChangeLogTest extends LoopFixture {
                 1,
                 Candidacy.ORDINARY,
                 false,
-                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty())));
+                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
         Replicas replicas = Replicas.of(2, 1);
         Assignment[] assignments = {Assignment.of(replicas)};
         PartitionState[] states = {PartitionState.first(2, replicas, 4)};

@@ -2,8 +2,8 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.status.TermHistory;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.status.TermHistory;
 import org.junit.jupiter.api.Test;
 
 class TermHistoryTest {

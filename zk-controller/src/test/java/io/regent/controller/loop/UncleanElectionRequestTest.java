@@ -14,9 +14,9 @@ import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Outcome;
 import io.regent.controller.core.event.StoredHistory;
-import io.regent.controller.loop.port.LinkEvent;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.LeaderRecovery;
@@ -53,7 +53,7 @@ class UncleanElectionRequestTest extends LoopFixture {
                 2,
                 Candidacy.ORDINARY,
                 false,
-                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty())));
+                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
         Assignment[] assignments = {Assignment.of(Replicas.of(1, 2, 3))};
         PartitionState[] states = {
             new PartitionState(PartitionState.NO_LEADER, 1, Replicas.of(1), LeaderRecovery.RECOVERED, 4, 1)

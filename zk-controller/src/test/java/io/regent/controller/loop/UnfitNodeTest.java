@@ -1,8 +1,8 @@
 package io.regent.controller.loop;
 
-import static io.regent.controller.election.fitness.GivenSurveys.kafka39;
-import static io.regent.controller.election.fitness.GivenSurveys.with;
-import static io.regent.controller.election.fitness.GivenSurveys.withoutSettings;
+import static io.regent.controller.port.GivenSurveys.kafka39;
+import static io.regent.controller.port.GivenSurveys.with;
+import static io.regent.controller.port.GivenSurveys.withoutSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.yammer.metrics.core.Gauge;
@@ -14,12 +14,12 @@ import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.BrokerReachability;
 import io.regent.controller.election.BrokerSurveys;
 import io.regent.controller.election.NodeFitness;
-import io.regent.controller.election.fitness.BrokerSurvey;
-import io.regent.controller.election.fitness.GivenSurveys;
-import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.state.Candidacy;
-import io.regent.controller.loop.state.NodeSettings;
+import io.regent.controller.port.BrokerSurvey;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.GivenSurveys;
+import io.regent.controller.port.NodeSettings;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.StoredHistory;
-import io.regent.controller.detect.verdict.AvoidedBrokers;
-import io.regent.controller.detect.verdict.FlappingNodes;
-import io.regent.controller.detect.verdict.PartialCuts;
 import io.regent.controller.election.BrokerReachability;
-import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.port.SilenceReports;
-import io.regent.controller.loop.port.StoreEvent;
-import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.election.Incumbent;
+import io.regent.controller.membership.FlappingNodes;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.SilenceReports;
+import io.regent.controller.port.StoreEvent;
+import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.RegistrationTag;
@@ -87,7 +86,7 @@ class UnreliableNodeTest extends PeerFixture {
         int elections = store.elections;
 
         reports(Map.of(2, 1));
-        pass(PartialCuts.CONFIRM_MS);
+        pass(Incumbent.CUT_CONFIRM_MS);
         assertThat(store.resignations).containsExactly(TERM);
         assertThat(store.elections).isEqualTo(elections);
 
@@ -107,7 +106,7 @@ class UnreliableNodeTest extends PeerFixture {
 
     @Test
     void aCutThatComesAndGoesEndsOnlyAFewTerms() {
-        for (int round = 0; round <= PartialCuts.MAX_RESIGNATIONS; round++) {
+        for (int round = 0; round <= Incumbent.MAX_CUT_RESIGNATIONS; round++) {
             Term term = new Term(1, 5 + round, 9 + round);
             deliver(
                     new StoreEvent.Elected(term),
@@ -118,11 +117,11 @@ class UnreliableNodeTest extends PeerFixture {
                             List.of(),
                             StoredHistory.NONE));
             reports(Map.of(2, 1));
-            pass(PartialCuts.CONFIRM_MS + BrokerReachability.HEAD_START_MS);
+            pass(Incumbent.CUT_CONFIRM_MS + BrokerReachability.HEAD_START_MS);
             reports(Map.of());
         }
 
-        assertThat(store.resignations).hasSize(PartialCuts.MAX_RESIGNATIONS);
+        assertThat(store.resignations).hasSize(Incumbent.MAX_CUT_RESIGNATIONS);
         assertThat(loop.status().active()).isTrue();
     }
 

@@ -1,6 +1,6 @@
 package io.regent.controller.loop;
 
-import io.regent.controller.loop.port.Timers;
+import io.regent.controller.port.Timers;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 

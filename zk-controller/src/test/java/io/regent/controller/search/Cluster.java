@@ -1,7 +1,7 @@
 package io.regent.controller.search;
 
 import io.regent.controller.core.leadership.ElectionRules;
-import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.LogQuestion;
 import io.regent.metadata.PartitionState;

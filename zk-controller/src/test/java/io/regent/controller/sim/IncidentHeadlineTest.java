@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.regent.controller.core.incident.IncidentTracker;
-import io.regent.controller.loop.status.Sightings;
 import io.regent.controller.sim.runtime.SimTrace;
+import io.regent.controller.status.Sightings;
 import io.regent.controller.zk.shared.ZooKeeperContact;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.Incident;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
 import io.regent.controller.core.incident.Sighting;
-import io.regent.controller.loop.port.WitnessRing;
-import io.regent.controller.loop.status.Sightings;
+import io.regent.controller.port.WitnessRing;
 import io.regent.controller.sim.runtime.SimTrace;
+import io.regent.controller.status.Sightings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -6,13 +6,14 @@ import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
 import io.regent.controller.loop.ControllerLoop;
-import io.regent.controller.loop.port.LoopPorts;
-import io.regent.controller.loop.state.NodeSettings;
-import io.regent.controller.loop.status.ControllerMetrics;
-import io.regent.controller.loop.status.TermHistory;
+import io.regent.controller.loop.Core;
+import io.regent.controller.port.LoopPorts;
+import io.regent.controller.port.NodeSettings;
 import io.regent.controller.sim.runtime.SimProcess;
 import io.regent.controller.sim.runtime.SimThread;
 import io.regent.controller.sim.zookeeper.SimSession;
+import io.regent.controller.status.ControllerMetrics;
+import io.regent.controller.status.TermHistory;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
@@ -22,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -79,30 +81,32 @@ public final class SimController {
                         node.role().isBroker() ? Optional.empty() : Optional.of(registration)),
                 new Connector("PLAINTEXT", HostResolver.SYSTEM),
                 new SimTransport(world, node));
-        this.loop = new ControllerLoop(
-                new NodeSettings(
-                        node.id(),
-                        node.role().candidacy(),
-                        !node.role().isBroker(),
-                        new ControllerSettings(
-                                world.isUncleanAllowed(),
-                                2,
-                                (short) 2,
-                                true,
-                                10,
-                                ControllerSettings.DEFAULTS.protocol(),
-                                RECOVERY_TIMEOUT_MS,
-                                // The simulated clusters are small, and their handovers should still take several
-                                // steps.
-                                1 + node.id() % 3),
+        NodeSettings settings = new NodeSettings(
+                node.id(),
+                node.role().candidacy(),
+                !node.role().isBroker(),
+                new ControllerSettings(
+                        world.isUncleanAllowed(),
+                        2,
+                        (short) 2,
                         true,
-                        10_000,
-                        false,
-                        false),
+                        10,
+                        ControllerSettings.DEFAULTS.protocol(),
+                        RECOVERY_TIMEOUT_MS,
+                        // The simulated clusters are small, and their handovers should still take several
+                        // steps.
+                        1 + node.id() % 3),
+                true,
+                10_000,
+                false,
+                false);
+        this.loop = new ControllerLoop(
+                settings,
                 new LoopPorts(store, channels, peers, new SimThread(process, world::failed)),
                 metrics,
                 history,
-                this::wakeUp);
+                this::wakeUp,
+                term -> Core.of(settings.newController(term), Set::of));
     }
 
     TermHistory history() {

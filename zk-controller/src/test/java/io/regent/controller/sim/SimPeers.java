@@ -8,7 +8,7 @@ import io.regent.common.net.HostResolver;
 import io.regent.common.net.Route;
 import io.regent.controller.detect.SocketPeerWatch;
 import io.regent.controller.link.transport.Connector;
-import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.port.PeerWatch;
 import io.regent.controller.sim.runtime.SimEventLoop;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;

@@ -1,6 +1,6 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.port.Candidacy;
 
 /**
  * Which software a simulated node runs, and whether it runs for controller.

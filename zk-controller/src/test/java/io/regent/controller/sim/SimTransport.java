@@ -1,8 +1,8 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.election.fitness.BrokerSurvey;
 import io.regent.controller.link.transport.BrokerConnection;
 import io.regent.controller.link.transport.BrokerTransport;
+import io.regent.controller.port.BrokerSurvey;
 import io.regent.controller.sim.runtime.SimProcess;
 import io.regent.controller.sim.runtime.SimThread;
 import io.regent.metadata.BrokerRegistration;

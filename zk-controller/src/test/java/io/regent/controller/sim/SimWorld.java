@@ -5,7 +5,7 @@ import com.google.common.collect.Maps;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.detect.HeartbeatTimeouts;
-import io.regent.controller.loop.state.Candidacy;
+import io.regent.controller.port.Candidacy;
 import io.regent.controller.search.BrokerRules;
 import io.regent.controller.sim.check.BrokerSafetyChecks;
 import io.regent.controller.sim.check.ElectionChecks;

@@ -1,6 +1,6 @@
 package io.regent.controller.sim;
 
-import io.regent.controller.loop.port.PeerWatch;
+import io.regent.controller.port.PeerWatch;
 import io.regent.controller.sim.runtime.SimClock;
 import io.regent.controller.sim.zookeeper.SimTree;
 import io.regent.controller.sim.zookeeper.SimZooKeeper;

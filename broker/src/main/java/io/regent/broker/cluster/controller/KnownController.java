@@ -1,10 +1,10 @@
 package io.regent.broker.cluster.controller;
 
 import io.regent.broker.cluster.insight.BrokerInsight;
+import io.regent.controller.ControllerNode;
 import io.regent.controller.core.leadership.MinIsr;
-import io.regent.controller.loop.ControllerNode;
-import io.regent.controller.loop.status.NoticedDeath;
-import io.regent.controller.loop.status.PastTerm;
+import io.regent.controller.status.NoticedDeath;
+import io.regent.controller.status.PastTerm;
 import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.controller.zk.shared.StoredIncidents;
 import io.regent.metadata.Finding;

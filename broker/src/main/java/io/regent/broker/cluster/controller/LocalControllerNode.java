@@ -12,6 +12,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.common.HealthFinding;
 import io.regent.common.net.HostResolver;
+import io.regent.controller.ControllerNode;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
@@ -25,12 +26,11 @@ import io.regent.controller.link.SimulatedTakeover;
 import io.regent.controller.link.transport.ConnectionSecurity;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
-import io.regent.controller.loop.ControllerNode;
-import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.port.UnreliablePeers;
-import io.regent.controller.loop.state.Candidacy;
-import io.regent.controller.loop.state.NodeSettings;
-import io.regent.controller.loop.status.LoopStatus;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.NodeSettings;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.status.LoopStatus;
+import io.regent.controller.status.UnreliablePeers;
 import io.regent.controller.zk.healing.Healer;
 import io.regent.controller.zk.shared.IncidentRecorder;
 import io.regent.controller.zk.shared.OperationZnodes;
@@ -298,7 +298,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
      * caller starts and closes it.
      */
     public Healer healer(HealingSettings settings, ClusterConnection cluster) {
-        return new Healer(settings, node, new OperationZnodes(cluster.session()));
+        return new Healer(settings, node::status, node::disks, new OperationZnodes(cluster.session()));
     }
 
     /** Empty if this node does not watch its peers. */

@@ -6,7 +6,7 @@ import io.regent.broker.cluster.join.StoredFacts.LogDir;
 import io.regent.broker.cluster.join.StoredFacts.Trace;
 import io.regent.broker.log.manager.TopicOverrides;
 import io.regent.broker.security.token.DelegationTokens;
-import io.regent.controller.election.fitness.BrokerSurvey;
+import io.regent.controller.port.BrokerSurvey;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
 import io.regent.metadata.TieredTopics;

@@ -4,7 +4,7 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.StartupException;
 import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.cluster.StartupCalls;
-import io.regent.controller.loop.port.Replaceability;
+import io.regent.controller.status.Replaceability;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.ProcessEvidence;
 import io.regent.controller.zk.registry.WriteFence;

@@ -3,7 +3,7 @@ package io.regent.broker.replica.control;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
-import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.status.UnreliablePeers;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;

@@ -25,7 +25,7 @@ import io.regent.broker.replica.serving.PreferredReadReplica;
 import io.regent.broker.replica.serving.RecordDeletion;
 import io.regent.common.HealthFinding;
 import io.regent.common.MonotonicTime;
-import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.status.UnreliablePeers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -17,7 +17,7 @@ import io.regent.broker.replica.ReplicationThrottles;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.common.ExpiryClock;
 import io.regent.common.MonotonicTime;
-import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.status.UnreliablePeers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

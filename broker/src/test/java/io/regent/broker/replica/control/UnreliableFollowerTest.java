@@ -5,7 +5,7 @@ import static io.regent.broker.replica.control.TestRecords.follow;
 import static io.regent.broker.replica.control.TestRecords.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.status.UnreliablePeers;
 import java.nio.file.Path;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;

@@ -10,7 +10,7 @@ import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.PausingSegment;
 import io.regent.broker.log.StalledWriter;
 import io.regent.broker.log.manager.DiskStalls;
-import io.regent.controller.loop.port.UnreliablePeers;
+import io.regent.controller.status.UnreliablePeers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

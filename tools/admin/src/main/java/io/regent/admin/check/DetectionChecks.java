@@ -6,7 +6,7 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.RegentConfigs;
 import io.regent.controller.detect.DetectionDelays;
 import io.regent.controller.detect.HeartbeatTimeouts;
-import io.regent.controller.loop.port.SilenceReports;
+import io.regent.controller.port.SilenceReports;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.regent.admin.check;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.controller.election.fitness.BrokerSurvey;
+import io.regent.controller.port.BrokerSurvey;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.regent.admin.check;
 
-import io.regent.controller.election.fitness.Right;
 import io.regent.controller.link.transport.BrokerTransport;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.RightsProbe;
+import io.regent.controller.port.Right;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Finding;

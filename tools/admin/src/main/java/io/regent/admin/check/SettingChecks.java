@@ -2,7 +2,7 @@ package io.regent.admin.check;
 
 import io.regent.broker.config.AuthorizerKeys;
 import io.regent.broker.config.SynonymBug;
-import io.regent.controller.election.fitness.BrokerSurvey;
+import io.regent.controller.port.BrokerSurvey;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.regent.controller.core.Controller;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.Reason;
 import io.regent.controller.core.decision.Write;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;

@@ -3,7 +3,7 @@ package io.regent.admin.connect;
 import io.regent.broker.client.NewestVersion;
 import io.regent.broker.group.outline.CoordinatorClient;
 import io.regent.broker.protocol.RawRequest;
-import io.regent.controller.election.fitness.BrokerSurvey;
+import io.regent.controller.port.BrokerSurvey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

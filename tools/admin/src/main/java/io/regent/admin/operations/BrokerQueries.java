@@ -12,7 +12,7 @@ import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.health.HealthReports;
 import io.regent.admin.reading.Disks;
 import io.regent.broker.api.routing.ReplicaSpace;
-import io.regent.controller.election.fitness.Right;
+import io.regent.controller.port.Right;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.MinIsrOverrides;

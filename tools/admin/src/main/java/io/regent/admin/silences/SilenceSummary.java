@@ -8,7 +8,7 @@ import io.regent.admin.output.Output;
 import io.regent.admin.output.TextTable;
 import io.regent.controller.detect.history.SilenceVotes;
 import io.regent.controller.detect.history.SilenceVotes.Episode;
-import io.regent.controller.loop.port.SilenceReports;
+import io.regent.controller.port.SilenceReports;
 import io.regent.controller.zk.registry.SilenceRecorder;
 import io.regent.metadata.SilenceDay.Peer;
 import io.regent.metadata.znode.SilenceDayZnode;

@@ -20,7 +20,7 @@ import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.common.HealthFinding;
-import io.regent.controller.loop.status.NoticedDeath;
+import io.regent.controller.status.NoticedDeath;
 import io.regent.metadata.Finding;
 import io.regent.metadata.ForeignRate;
 import io.regent.metadata.IncidentLog;

@@ -2,7 +2,7 @@ package io.regent.view.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.cluster.insight.BrokerInsight.ControllerInsight;
-import io.regent.controller.loop.status.PastTerm;
+import io.regent.controller.status.PastTerm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

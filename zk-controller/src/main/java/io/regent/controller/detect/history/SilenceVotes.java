@@ -1,6 +1,6 @@
 package io.regent.controller.detect.history;
 
-import io.regent.controller.loop.port.SilenceReports;
+import io.regent.controller.port.SilenceReports;
 import io.regent.metadata.SilenceDay.Silence;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package io.regent.controller.link.transport;
 
 import io.netty.channel.EventLoop;
-import io.regent.controller.election.fitness.BrokerSurvey;
-import io.regent.controller.election.fitness.BrokerSurvey.Cause;
-import io.regent.controller.election.fitness.BrokerSurvey.Permission;
-import io.regent.controller.election.fitness.BrokerSurvey.VersionRange;
+import io.regent.controller.port.BrokerSurvey;
+import io.regent.controller.port.BrokerSurvey.Cause;
+import io.regent.controller.port.BrokerSurvey.Permission;
+import io.regent.controller.port.BrokerSurvey.VersionRange;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.EnumMap;

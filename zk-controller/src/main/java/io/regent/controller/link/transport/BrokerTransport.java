@@ -1,6 +1,6 @@
 package io.regent.controller.link.transport;
 
-import io.regent.controller.election.fitness.BrokerSurvey;
+import io.regent.controller.port.BrokerSurvey;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.Collection;

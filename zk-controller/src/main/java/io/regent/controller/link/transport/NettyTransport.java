@@ -5,7 +5,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.regent.common.EssentialThreads;
-import io.regent.controller.election.fitness.BrokerSurvey;
+import io.regent.controller.port.BrokerSurvey;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package io.regent.controller.link.transport;
 
 import com.google.common.collect.Lists;
-import io.regent.controller.election.fitness.Right;
+import io.regent.controller.port.Right;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;

@@ -4,13 +4,19 @@ import com.google.common.base.Throwables;
 import com.google.common.base.Ticker;
 import io.regent.common.EssentialThreads;
 import io.regent.controller.core.healing.HealingSettings;
-import io.regent.controller.loop.ControllerNode;
+import io.regent.controller.status.LoopStatus;
 import io.regent.controller.zk.shared.OperationZnodes;
+import io.regent.metadata.BrokerDisks;
+import io.regent.metadata.BrokerRegistration;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,13 +36,17 @@ public final class Healer implements AutoCloseable {
     private final HealingCheck check;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
 
-    public Healer(HealingSettings settings, ControllerNode node, OperationZnodes znodes) {
+    public Healer(
+            HealingSettings settings,
+            Supplier<LoopStatus> status,
+            Function<Collection<BrokerRegistration>, CompletableFuture<Map<Integer, BrokerDisks>>> disks,
+            OperationZnodes znodes) {
         this.check = new HealingCheck(
                 settings,
                 znodes,
                 new HealingCheck.Ports(
-                        node::status,
-                        brokers -> node.disks(brokers).orTimeout(DISKS_TIMEOUT_MS, TimeUnit.MILLISECONDS),
+                        status,
+                        brokers -> disks.apply(brokers).orTimeout(DISKS_TIMEOUT_MS, TimeUnit.MILLISECONDS),
                         thread,
                         Ticker.systemTicker(),
                         System::currentTimeMillis));

@@ -10,7 +10,7 @@ import io.regent.controller.core.healing.HealingDecision;
 import io.regent.controller.core.healing.HealingPlans;
 import io.regent.controller.core.healing.HealingSettings;
 import io.regent.controller.core.planner.Proposal;
-import io.regent.controller.loop.status.LoopStatus;
+import io.regent.controller.status.LoopStatus;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerMarks;

@@ -1,9 +1,9 @@
 package io.regent.controller.zk.registry;
 
 import com.google.common.collect.Sets;
-import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.port.SilenceReports;
-import io.regent.controller.loop.port.WitnessRing;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.SilenceReports;
+import io.regent.controller.port.WitnessRing;
 import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.zk.client.Calls;

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.registry;
 
-import io.regent.controller.loop.port.Replaceability;
-import io.regent.controller.loop.port.Replaceability.ControllerKind;
+import io.regent.controller.status.Replaceability;
+import io.regent.controller.status.Replaceability.ControllerKind;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.znode.BadZnodeException;

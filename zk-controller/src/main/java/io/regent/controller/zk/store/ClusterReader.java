@@ -3,7 +3,7 @@ package io.regent.controller.zk.store;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event.ObservedTopic;
 import io.regent.controller.core.event.StoredHistory;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.controller.zk.cache.TopicCache;
 import io.regent.controller.zk.cache.TopicCacheListener;

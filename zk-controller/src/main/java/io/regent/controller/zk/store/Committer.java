@@ -2,7 +2,7 @@ package io.regent.controller.zk.store;
 
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.Write;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.znode.CommitCountZnode;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.zk.client.Calls;

@@ -1,7 +1,7 @@
 package io.regent.controller.zk.store;
 
 import io.regent.controller.core.event.Event;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.BrokerRegistration;

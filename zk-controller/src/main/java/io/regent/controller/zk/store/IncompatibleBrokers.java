@@ -1,7 +1,7 @@
 package io.regent.controller.zk.store;
 
 import io.regent.common.HealthFinding;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Feature;
 import io.regent.metadata.FinalizedFeatures;

@@ -1,6 +1,6 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.store.ZnodeReader.Found;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.RegistrationTag;

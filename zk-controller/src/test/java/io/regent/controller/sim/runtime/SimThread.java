@@ -1,6 +1,6 @@
 package io.regent.controller.sim.runtime;
 
-import io.regent.controller.loop.port.Timers;
+import io.regent.controller.port.Timers;
 import io.regent.zk.client.SessionThread;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -3,8 +3,8 @@ package io.regent.controller.zk.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.port.SilenceReports;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.SilenceReports;
 import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.zk.client.WatchedZnode;
 import io.regent.zk.client.ZkFixture;

@@ -1,16 +1,16 @@
 package io.regent.controller.zk.registry;
 
-import static io.regent.controller.loop.port.Replaceability.ControllerKind.KAFKA;
-import static io.regent.controller.loop.port.Replaceability.ControllerKind.OTHER_REGENT_NODE;
-import static io.regent.controller.loop.port.Replaceability.ControllerKind.THIS_NODE;
-import static io.regent.controller.loop.port.Replaceability.ControllerKind.UNKNOWN;
+import static io.regent.controller.status.Replaceability.ControllerKind.KAFKA;
+import static io.regent.controller.status.Replaceability.ControllerKind.OTHER_REGENT_NODE;
+import static io.regent.controller.status.Replaceability.ControllerKind.THIS_NODE;
+import static io.regent.controller.status.Replaceability.ControllerKind.UNKNOWN;
 import static io.regent.controller.zk.registry.WriteFence.COMMIT_WAIT_MS;
 import static io.regent.controller.zk.registry.WriteFence.SUCCESSOR_WAIT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.loop.port.Replaceability;
-import io.regent.controller.loop.port.Replaceability.ControllerKind;
+import io.regent.controller.status.Replaceability;
+import io.regent.controller.status.Replaceability.ControllerKind;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.core.decision.ControllerSettings;
-import io.regent.controller.loop.state.Candidacy;
-import io.regent.controller.loop.state.NodeSettings;
-import io.regent.controller.loop.status.Sightings;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.NodeSettings;
+import io.regent.controller.status.Sightings;
 import io.regent.metadata.IncidentLog;
 import io.regent.metadata.znode.IncidentsZnode;
 import io.regent.zk.client.ZkFixture;

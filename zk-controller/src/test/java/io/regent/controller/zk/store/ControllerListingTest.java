@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.Term;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.zk.client.ZkFixture;

@@ -1,6 +1,6 @@
 package io.regent.controller.zk.store;
 
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.zk.client.LossyProxy;
 import io.regent.zk.client.ZkFixture;
 import io.regent.zk.client.ZooKeeperSession;

@@ -7,7 +7,7 @@ import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.core.event.Event;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.CommitCountZnode;

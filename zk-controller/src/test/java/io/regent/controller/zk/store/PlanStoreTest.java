@@ -6,7 +6,7 @@ import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.Throttles;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.core.event.Event;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.Move;

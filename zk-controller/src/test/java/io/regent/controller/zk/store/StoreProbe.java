@@ -3,7 +3,7 @@ package io.regent.controller.zk.store;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.core.event.Event;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

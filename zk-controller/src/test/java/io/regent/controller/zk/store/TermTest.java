@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Streams;
+import io.regent.controller.ControllerNode;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.ErrorCode;
 import io.regent.controller.core.event.Outcome;
-import io.regent.controller.loop.ControllerNode;
 import io.regent.controller.loop.NotControllerException;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.TopicZnode;

@@ -1,6 +1,7 @@
 package io.regent.controller.zk.store;
 
 import io.regent.common.net.HostResolver;
+import io.regent.controller.ControllerNode;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.event.ControllerRequests;
@@ -11,10 +12,9 @@ import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.FakeBroker;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
-import io.regent.controller.loop.ControllerNode;
-import io.regent.controller.loop.port.PeerWatch;
-import io.regent.controller.loop.state.Candidacy;
-import io.regent.controller.loop.state.NodeSettings;
+import io.regent.controller.port.Candidacy;
+import io.regent.controller.port.NodeSettings;
+import io.regent.controller.port.PeerWatch;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.znode.BrokerZnode;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.core.decision.Term;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.PartitionStateZnode;

@@ -2,7 +2,7 @@ package io.regent.controller.zk.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.znode.PartitionStateZnode;

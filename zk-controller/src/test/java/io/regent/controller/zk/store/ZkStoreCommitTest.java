@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.core.event.Event;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.zk.client.ZkFixture;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

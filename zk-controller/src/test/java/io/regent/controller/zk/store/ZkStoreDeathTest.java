@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.Term;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.zk.client.ZkFixture;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.Write;
-import io.regent.controller.loop.port.StoreEvent;
+import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.znode.ControllerZnode;
 import io.regent.metadata.znode.TermCountZnode;
 import io.regent.zk.client.ZkFixture;

@@ -1,0 +1,107 @@
+package io.regent.controller.membership;
+
+import io.regent.controller.port.Connections;
+import io.regent.controller.port.NodeSettings;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.StoreEvent;
+import io.regent.controller.status.Replaceability;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides which nodes are alive. Only {@link #step} changes its state, so the same inputs always have the same effects.
+ *
+ * <p>A node is <i>watched</i> from its registration until its session ends, which also ends all verdicts on it. Two
+ * independent paths lead to an earlier verdict, and a node is suspected while either says so:
+ *
+ * <pre>
+ * DeathReports, from this node's own sockets:
+ *   alive           to AwaitingClose   when the detector reports a death
+ *   AwaitingClose   to AwaitingAnswer  when the controller's connection has closed too; a roll call begins
+ *   AwaitingAnswer  to suspected       when another node answers
+ *   any state       to alive           when the node responds
+ *
+ * SilentNodes, from the witnesses' reports in ZooKeeper:
+ *   alive           to suspected       when most witnesses report it, and it cannot acknowledge writes any more
+ *   alive           to unreachable     when most witnesses report it, but it may still serve clients
+ *   unreachable     to suspected       when most witnesses find that it hangs
+ *   any state       to alive           when a witness withdraws its report, and no majority is left
+ * </pre>
+ */
+public final class Membership {
+    private final boolean isObserver;
+    private final RollCalls rollCalls;
+    private final FlappingNodes flapping = new FlappingNodes();
+    private final Peers peers;
+    private final DeathReports deaths;
+    private final SilentNodes silentNodes;
+    private int controllerId = Replaceability.NO_CONTROLLER;
+    private Replaceability replaceability = Replaceability.UNKNOWN;
+
+    /**
+     * @param decidesAlone see {@link PeerWatch#decidesAlone}
+     * @param isObserver whether the verdicts are only recorded. The reports of other observers then count too
+     */
+    public Membership(NodeSettings settings, boolean decidesAlone, boolean isObserver) {
+        this.isObserver = isObserver;
+        this.rollCalls = new RollCalls(settings.nodeId());
+        this.peers = new Peers(settings.nodeId(), rollCalls, flapping);
+        this.deaths = new DeathReports(peers, rollCalls, decidesAlone);
+        this.silentNodes = new SilentNodes(settings, peers, rollCalls);
+    }
+
+    /** A view of the state after the latest step. Other packages can only read it. */
+    public Peers peers() {
+        return peers;
+    }
+
+    /** Applies the event, and returns its effects in order. Throws if an invariant is broken. */
+    public List<MembershipEffect> step(MembershipEvent event, long nowMs, Connections connections) {
+        Step step = new Step(nowMs, connections, new ArrayList<>());
+        switch (event) {
+            case MembershipEvent.Stored stored -> stored(stored.event(), step);
+            case MembershipEvent.Reported reported -> reported(reported.report(), step);
+            case MembershipEvent.ConnectionCheckDue due -> deaths.checkConnection(due.dead(), due.reportedMs(), step);
+            case MembershipEvent.ConfirmationDue due -> deaths.warnIfUnconfirmed(due.dead());
+            case MembershipEvent.RollCallDue due -> rollCalls.begin(step);
+            case MembershipEvent.RollCallTimedOut timeout -> rollCalls.timedOut(timeout.number());
+            case MembershipEvent.FlappingWaitEnded ended -> {}
+        }
+        if (!isObserver) {
+            flapping.update(peers, step);
+        }
+        peers.checkInvariants();
+        return step.effects();
+    }
+
+    private void reported(PeerWatch.Report report, Step step) {
+        switch (report) {
+            case PeerWatch.Dead dead -> deaths.died(dead, step);
+            case PeerWatch.Revived revived -> deaths.revived(revived, step);
+            case PeerWatch.Answered answer -> deaths.answered(answer, step);
+            case PeerWatch.Silence silence -> silentNodes.silent(silence, step);
+        }
+    }
+
+    private void stored(StoreEvent.ForMembership event, Step step) {
+        switch (event) {
+            case StoreEvent.BrokersObserved observed -> {
+                peers.brokersObserved(observed, step);
+                silentNodes.registrationsChanged(step);
+            }
+            case StoreEvent.ControllerOnlyNodesObserved observed -> {
+                peers.controllerOnlyNodesObserved(observed.controllers(), step);
+                silentNodes.registrationsChanged(step);
+            }
+            case StoreEvent.SilenceObserved observed ->
+                silentNodes.observed(isObserver ? observed.withObservers() : observed.reports(), step);
+            case StoreEvent.ControllerObserved observed ->
+                controllerId = observed.owner().orElse(Replaceability.NO_CONTROLLER);
+        }
+        Replaceability now = peers.replaceability(controllerId);
+        if (!isObserver && !now.equals(replaceability)) {
+            replaceability = now;
+            step.add(new MembershipEffect.ReplaceabilityChanged(now));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.regent.controller.membership;
+
+import io.regent.controller.port.NodeSettings;
+import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.SilenceReports;
+import io.regent.metadata.BrokerRegistration;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Decides together with the other nodes whether a node is silent.
+ *
+ * <p>Each node reports to ZooKeeper which nodes do not respond to it. A node that is silent to most others must not be
+ * the controller. It also loses its leaderships, unless it might continue to acknowledge writes behind a network
+ * partition.
+ */
+final class SilentNodes {
+    private final NodeSettings settings;
+    private final Peers peers;
+    private final RollCalls rollCalls;
+    private Set<PeerWatch.Silent> silentToThis = Set.of();
+    private Set<PeerWatch.Silent> reported = Set.of();
+
+    SilentNodes(NodeSettings settings, Peers peers, RollCalls rollCalls) {
+        this.settings = settings;
+        this.peers = peers;
+        this.rollCalls = rollCalls;
+    }
+
+    /** Reports the nodes that do not respond to this node. */
+    void silent(PeerWatch.Silence silence, Step step) {
+        silentToThis = silence.nodes();
+        report(step);
+    }
+
+    void registrationsChanged(Step step) {
+        report(step);
+        judgeOthers(step);
+    }
+
+    private void report(Step step) {
+        Set<PeerWatch.Silent> now = silentToThis.stream()
+                .filter(node -> peers.isWatched(node.brokerId()))
+                .collect(Collectors.toSet());
+        if (!now.equals(reported)) {
+            reported = now;
+            step.add(new MembershipEffect.ReportSilent(now));
+        }
+    }
+
+    /** Judges all nodes again after the witnesses' reports have changed. */
+    void observed(SilenceReports reports, Step step) {
+        boolean wasSuspected = peers.isThisNodeSuspected();
+        peers.reportsObserved(reports);
+        if (peers.isThisNodeSuspected() != wasSuspected) {
+            step.add(new MembershipEffect.OwnVerdict(!wasSuspected));
+        }
+        judgeOthers(step);
+    }
+
+    private void judgeOthers(Step step) {
+        peers.nodes().stream().filter(node -> node.id() != settings.nodeId()).forEach(node -> judge(node, step));
+        step.add(new MembershipEffect.LeaveToOthers(peers.nodes().stream()
+                .map(BrokerRegistration::id)
+                .filter(id -> id != settings.nodeId() && !peers.reports().isWatchedBy(settings.nodeId(), id))
+                .collect(Collectors.toSet())));
+    }
+
+    private void judge(BrokerRegistration node, Step step) {
+        Standing before = peers.standing(node.id());
+        Set<Integer> witnesses = peers.reports().verdict(node.id(), peers.witnessesAgainst(node.id()));
+        if (witnesses.isEmpty()) {
+            peers.silenceEnded(node.id());
+            if (before.isSuspected()) {
+                step.add(new MembershipEffect.Revived(node.id(), "the other nodes get responses from it"));
+            } else if (before.isUnreachable()) {
+                step.add(new MembershipEffect.Reachable(node.id()));
+            }
+            return;
+        }
+        PeerWatch.Dead dead = new PeerWatch.Dead(
+                node.id(),
+                node.epoch(),
+                PeerWatch.Sign.SILENCE,
+                "it does not respond to nodes " + new TreeSet<>(witnesses));
+        Standing now = before.reported(mayLoseLeaders(node));
+        peers.silent(dead, witnesses, now);
+        if (now != before && now.isSuspected()) {
+            rollCalls.begin(step);
+            step.add(new MembershipEffect.Suspected(dead));
+        } else if (now != before) {
+            step.add(new MembershipEffect.Unreachable(dead));
+        }
+    }
+
+    /**
+     * Whether a silent node's partitions may get other leaders. A broker that hangs finds the request that ends its
+     * leadership when it resumes. A broker behind a network partition never gets that request, so it has to fence
+     * itself.
+     */
+    private boolean mayLoseLeaders(BrokerRegistration node) {
+        return node.fencesItself()
+                || settings.unsafeFailover()
+                || peers.registered().stream().noneMatch(broker -> broker.id() == node.id())
+                || peers.reports().hangsForMost(node.id());
+    }
+}

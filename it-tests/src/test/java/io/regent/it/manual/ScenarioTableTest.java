@@ -25,7 +25,7 @@ class ScenarioTableTest {
         Map<String, String> tests = new HashMap<>();
         for (Path file : ProjectFiles.inAllModules("src/test")) {
             String name = file.getFileName().toString();
-            if (name.endsWith(".java") || file.getParent().endsWith("scenarios")) {
+            if (name.endsWith(".java") || file.toString().contains("/resources/scenarios/")) {
                 tests.put(name, Files.readString(file));
             }
         }

@@ -17,14 +17,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** A line of a scenario file: words, of which some are {@code key=value}. */
-final class Words {
+public final class Words {
 
     private final String line;
     private final List<String> plain = new ArrayList<>();
     private final Map<String, String> named = new HashMap<>();
     private final Set<String> read = new HashSet<>();
 
-    Words(String line) {
+    public Words(String line) {
         this.line = line;
         for (String word : line.trim().split("\\s+", -1)) {
             int equals = word.indexOf('=');
@@ -36,27 +36,27 @@ final class Words {
         }
     }
 
-    String first() {
+    public String first() {
         return plain.get(0);
     }
 
-    String second() {
+    public String second() {
         return plain.get(1);
     }
 
-    List<String> rest() {
+    public List<String> rest() {
         return plain.subList(1, plain.size());
     }
 
-    boolean contains(String word) {
+    public boolean contains(String word) {
         return plain.contains(word);
     }
 
-    boolean has(String key) {
+    public boolean has(String key) {
         return named.containsKey(key);
     }
 
-    String text(String key) {
+    public String text(String key) {
         read.add(key);
         String value = named.get(key);
         if (value == null) {
@@ -65,7 +65,7 @@ final class Words {
         return value;
     }
 
-    int number(String key, int otherwise) {
+    public int number(String key, int otherwise) {
         return has(key) ? Integer.parseInt(text(key)) : otherwise;
     }
 
@@ -79,7 +79,7 @@ final class Words {
     }
 
     /** The {@code key=value} words that no other method has read. */
-    Map<String, String> others() {
+    public Map<String, String> others() {
         Map<String, String> others = new HashMap<>(named);
         others.keySet().removeAll(read);
         return others;
@@ -96,7 +96,7 @@ final class Words {
         return targets;
     }
 
-    static List<Integer> ids(String text) {
+    public static List<Integer> ids(String text) {
         return text.isEmpty()
                 ? List.of()
                 : Arrays.stream(text.split(",", -1)).map(Integer::valueOf).toList();

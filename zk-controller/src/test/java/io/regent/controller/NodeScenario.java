@@ -65,6 +65,7 @@ final class NodeScenario {
     private Membership membership;
     private Election election;
     private Words sockets = new Words("sockets");
+    private List<PeerWatch.Dead> accused = List.of();
     private long nowMs;
     private long alarmsSet;
 
@@ -78,7 +79,7 @@ final class NodeScenario {
         boolean observes = words.contains("observer");
         NodeSettings settings =
                 new NodeSettings(NODE, candidacy, false, ControllerSettings.DEFAULTS, false, 0, false, observes);
-        membership = new Membership(settings, false, observes);
+        membership = new Membership(settings, observes);
         election = new Election(settings, membership.peers());
     }
 
@@ -125,6 +126,7 @@ final class NodeScenario {
             case "responds" -> reported(new PeerWatch.Revived(id, epochOf(id)));
             case "answers" -> reported(new PeerWatch.Answered(id, epochOf(id), words.number("roll", 1)));
             case "silent" -> reported(new PeerWatch.Silence(silent(ids(words, "nodes"), false)));
+            case "unopposed" -> stored(new StoreEvent.Unopposed(accused));
             case "asked" -> results.add(state());
             case "session" -> stored(new StoreEvent.SessionStarted());
             case "expired" -> stored(new StoreEvent.SessionExpired());
@@ -194,6 +196,7 @@ final class NodeScenario {
 
     private void toMembership(MembershipEvent event) {
         for (MembershipEffect effect : membership.step(event, nowMs, connections())) {
+            accused = effect instanceof MembershipEffect.Accuse latest ? latest.reports() : accused;
             if (effect instanceof MembershipEffect.SetTimer timer) {
                 after(timer.delayMs(), () -> toMembership(timer.event()));
             } else if (subject == Subject.MEMBERSHIP) {
@@ -207,6 +210,8 @@ final class NodeScenario {
     private void show(MembershipEffect effect) {
         switch (effect) {
             case MembershipEffect.CallRoll roll -> results.add("call roll=" + roll.number());
+            case MembershipEffect.Accuse latest ->
+                results.add("accuse nodes=" + text(latest.reports().stream().map(PeerWatch.Dead::brokerId)));
             case MembershipEffect.ReportSilent silent ->
                 results.add("report nodes=" + text(silent.nodes().stream().map(PeerWatch.Silent::brokerId)));
             case MembershipEffect.Suspected(PeerWatch.Dead dead) -> results.add("suspected " + dead.brokerId());

@@ -19,6 +19,9 @@ import java.util.regex.Pattern;
  *
  * <p>A node that only observes puts {@code observer-} before these names. No version of Regent acts on these.
  *
+ * <p>{@code /regent/silence/alive-3} says that node 3 objects if it is accused of being dead. The version of this znode
+ * is odd while an accusation stands. Releases up to 1.0.0 neither write nor read it.
+ *
  * <p>Format 1 is only read. It has a znode for each silent node, with its broker epoch:
  * {@code /regent/silence/3-2-4711}. A node that knows only that format ignores the newer reports and counts their
  * witnesses, so it reaches fewer verdicts, never more.
@@ -61,6 +64,10 @@ public final class SilenceZnodes {
         return name.matches() && nodeId(name.group(1)).isPresent()
                 ? Optional.of(new RingMember(Integer.parseInt(name.group(1)), name.group(2)))
                 : Optional.empty();
+    }
+
+    public static String alivePath(int nodeId) {
+        return PARENT + "/alive-" + nodeId;
     }
 
     public static String witnessPath(int witness) {
@@ -110,6 +117,14 @@ public final class SilenceZnodes {
             silent.put(id.getAsInt(), hangs);
         }
         return Optional.of(new Report(Integer.parseInt(parts[1]), silent));
+    }
+
+    /** Whether this node creates the child with this name, which must not have an observer's prefix. */
+    public static boolean isWrittenBy(int nodeId, String child) {
+        return witness(child).orElse(-1) == nodeId
+                || alivePath(nodeId).equals(PARENT + "/" + child)
+                || ringMember(child).map(RingMember::witness).orElse(-1) == nodeId
+                || report(child).map(Report::witness).orElse(-1) == nodeId;
     }
 
     private static OptionalInt nodeId(String text) {

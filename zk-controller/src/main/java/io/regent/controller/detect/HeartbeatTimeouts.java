@@ -11,6 +11,14 @@ public record HeartbeatTimeouts(long hangMs, long silenceMs) {
     /** No heartbeats. */
     public static final HeartbeatTimeouts NONE = new HeartbeatTimeouts(0, 0);
 
+    /** The time from a kill to its report, which depends on no timeout. */
+    public static final long KILLED_MS = (SocketEvidence.REFUSALS_IF_DEAD - 1) * SocketEvidence.SECOND_TRY_MS;
+
+    /** The time between two rounds of heartbeats, by which a report may come later than its timeout. */
+    public long restMs() {
+        return HeartbeatState.restMs(shortestMs());
+    }
+
     boolean areOff() {
         return hangMs == 0 && silenceMs == 0;
     }

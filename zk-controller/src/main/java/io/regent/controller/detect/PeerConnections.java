@@ -64,11 +64,8 @@ final class PeerConnections {
 
         void reported(PeerWatch.Report report);
 
-        /** The peer has stopped responding. */
-        void silent(int brokerId);
-
-        /** The silent peer responds. */
-        void respondsAgain(int brokerId);
+        /** The peer has stopped responding, or responds again. */
+        void silenceChanged(int brokerId, boolean isSilent);
     }
 
     private final EventLoop loop;
@@ -94,25 +91,18 @@ final class PeerConnections {
 
     /** How many connections in a row closed because TLS or the login failed. */
     private int rejections;
-    /**
-     * What was reported about the peer since it last responded. The flags are separate, because a peer that hangs may
-     * also die.
-     */
+    /** Whether this registration's sockets have shown a death, and the peer has not responded since. */
     private boolean reportedDead;
 
-    private boolean reportedHung;
-    private boolean reportedSilent;
+    /** Whether a report of any sign stands, also one about an earlier registration. A peer that hangs may still die. */
+    private boolean dead;
 
-    /**
-     * Whether an earlier registration was reported dead, and the peer has not responded under its new registration yet.
-     */
-    private boolean inherited;
+    private boolean reportedSilent;
 
     private long eagerUntilMs = Long.MIN_VALUE;
     private boolean lastAttemptFailed;
     private boolean closed;
 
-    /** @param timeouts the timeouts of heartbeats, which are sent if {@link #tick} is called */
     PeerConnections(
             EventLoop loop,
             BrokerRegistration peer,
@@ -135,7 +125,7 @@ final class PeerConnections {
     private final class HeartbeatListener implements PeerHeartbeat.Listener {
         @Override
         public void hangs(String evidence) {
-            reportedHung = true;
+            dead = true;
             listener.reported(new PeerWatch.Dead(
                     peer.id(), peer.epoch(), PeerWatch.Sign.MISSED_HEARTBEATS, evidence + addressNote));
         }
@@ -143,7 +133,7 @@ final class PeerConnections {
         @Override
         public void silent() {
             reportedSilent = true;
-            listener.silent(peer.id());
+            listener.silenceChanged(peer.id(), true);
         }
 
         @Override
@@ -155,7 +145,7 @@ final class PeerConnections {
         public void respondsAgain() {
             if (reportedSilent) {
                 reportedSilent = false;
-                listener.respondsAgain(peer.id());
+                listener.silenceChanged(peer.id(), false);
             }
             if (isDead()) {
                 reportAlive();
@@ -168,8 +158,8 @@ final class PeerConnections {
      * {@link #open}.
      */
     void continueFrom(PeerConnections previous) {
-        inherited = previous.isDead();
-        if (inherited) {
+        dead = previous.dead;
+        if (dead) {
             heartbeat.ifPresent(PeerHeartbeat::presumeDead);
         }
         if (heartbeat.isPresent() && previous.heartbeat.isPresent()) {
@@ -178,14 +168,14 @@ final class PeerConnections {
             heartbeat.get().continueFrom(previous.heartbeat.get(), previous.peer.timestampMs() == peer.timestampMs());
             reportedSilent = previous.reportedSilent;
         }
-        if (inherited || reportedSilent) {
+        if (dead || reportedSilent) {
             eagerUntilMs = SocketPeerWatch.nowMs(loop) + EAGER_MS;
         }
     }
 
     /** Whether the peer was reported dead, and has not responded since. */
     boolean isDead() {
-        return reportedDead || reportedHung || inherited;
+        return dead;
     }
 
     /** What to report about the peer; empty unless it is silent. */
@@ -337,6 +327,7 @@ final class PeerConnections {
     private void reportIfDead() {
         if (evidence.isDead() && !reportedDead) {
             reportedDead = true;
+            dead = true;
             heartbeat.ifPresent(PeerHeartbeat::presumeDead);
             listener.reported(new PeerWatch.Dead(
                     peer.id(),
@@ -349,8 +340,7 @@ final class PeerConnections {
 
     private void reportAlive() {
         reportedDead = false;
-        reportedHung = false;
-        inherited = false;
+        dead = false;
         listener.reported(new PeerWatch.Revived(peer.id(), peer.epoch()));
     }
 
@@ -374,13 +364,9 @@ final class PeerConnections {
                 closed ? Optional.empty() : Optional.of(loop.schedule(this::open, afterMs, TimeUnit.MILLISECONDS));
     }
 
-    void callRoll(long number) {
-        heartbeat.ifPresent(each -> each.callRoll(number));
-    }
-
-    /** Sends and checks heartbeats. Called regularly, if heartbeats are enabled. */
-    void tick(PeerHeartbeat.Tick tick) {
-        heartbeat.ifPresent(each -> each.tick(tick));
+    /** Empty if this node cannot send requests to the peer. */
+    Optional<PeerHeartbeat> heartbeat() {
+        return heartbeat;
     }
 
     /** See {@link PeerHeartbeat#delayedSinceMs}. */
@@ -393,19 +379,9 @@ final class PeerConnections {
         return heartbeat.isPresent() && !reportedDead && heartbeat.get().isSlow(nowMs);
     }
 
-    /** Whether {@link #tick} has nothing to do before the next round of heartbeats. */
-    boolean isSettled() {
-        return heartbeat.isEmpty() || heartbeat.get().isSettled();
-    }
-
     /** Whether the peer is silent, or will be within a moment unless it responds. */
     boolean isMissing(long nowMs) {
         return heartbeat.filter(each -> each.isMissing(nowMs)).isPresent();
-    }
-
-    /** This process itself was paused, so responses that were due meanwhile do not count as missing. */
-    void resumed(long nowMs) {
-        heartbeat.ifPresent(each -> each.resumed(nowMs));
     }
 
     /** Closes the connections and makes no more. */

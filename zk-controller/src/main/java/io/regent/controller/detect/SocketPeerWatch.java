@@ -53,8 +53,6 @@ public final class SocketPeerWatch implements PeerWatch {
     /** Since when the process with each broker epoch has not responded. */
     private final Map<Long, Long> missingSinceMs = new ConcurrentHashMap<>();
 
-    private final DeathReportLimit limit = new DeathReportLimit();
-
     /** The number of the latest roll call, or 0. */
     private long rollCall;
 
@@ -85,7 +83,7 @@ public final class SocketPeerWatch implements PeerWatch {
         this.timeouts = timeouts;
         this.distant = new DistantPeers(nodeId);
         this.timer = new HeartbeatTimer(loop, timeouts.shortestMs(), this::tick);
-        this.meter = new SilenceMeter(nodeId, HeartbeatState.restMs(timeouts.shortestMs()));
+        this.meter = new SilenceMeter(nodeId, timeouts.restMs());
     }
 
     private static EventLoop newEventLoop() {
@@ -97,39 +95,16 @@ public final class SocketPeerWatch implements PeerWatch {
         return meter;
     }
 
-    /** Returns a watch to use in place of this one. It acts like {@link PeerWatch#NONE}, but feeds the meter. */
+    /** Makes this watch act like {@link PeerWatch#NONE}, except that it measures. Called before {@link #start}. */
     public PeerWatch measuringOnly() {
         onlyMeasures = true;
-        return new PeerWatch() {
-            @Override
-            public void start(Consumer<Report> ignored) {
-                SocketPeerWatch.this.start(report -> {});
-            }
-
-            @Override
-            public void watch(Collection<BrokerRegistration> peers) {
-                SocketPeerWatch.this.watch(peers);
-            }
-
-            @Override
-            public void callRoll(long number) {}
-
-            @Override
-            public long missingMs(long brokerEpoch) {
-                return SocketPeerWatch.this.missingMs(brokerEpoch);
-            }
-
-            @Override
-            public void close() {
-                SocketPeerWatch.this.close();
-            }
-        };
+        return this;
     }
 
     @Override
     public void start(Consumer<Report> newListener) {
         loop.execute(() -> {
-            listener = newListener;
+            listener = onlyMeasures ? listener : newListener;
             if (!timeouts.areOff()) {
                 measuredMs = nowMs(loop);
                 timer.start();
@@ -140,7 +115,7 @@ public final class SocketPeerWatch implements PeerWatch {
     private boolean tick(long nowMs, long roundMs, boolean isLate) {
         boolean resumed = isLate || stalled;
         if (resumed) {
-            connections.values().forEach(peer -> peer.resumed(nowMs));
+            connections.values().forEach(peer -> peer.heartbeat().ifPresent(each -> each.resumed(nowMs)));
         }
         // Sweeps are not spared in the last timeout of an overload, since the reports that follow it rely on them.
         long sweepPauseMs = noteOverload(nowMs) ? timeouts.shortestMs() : 0;
@@ -153,11 +128,12 @@ public final class SocketPeerWatch implements PeerWatch {
         for (PeerConnections peer : connections.values()) {
             int id = peer.peer().id();
             boolean allowsSlowStart = !distant.isEmpty() && !startedLongBeforeThisNode(peer.peer());
-            peer.tick(new PeerHeartbeat.Tick(
-                    nowMs, distant.roundOf(id), isOverload, allowsSlowStart, distant.contains(id)));
+            var tick = new PeerHeartbeat.Tick(
+                    nowMs, distant.roundOf(id), isOverload, allowsSlowStart, distant.contains(id));
+            peer.heartbeat().ifPresent(each -> each.tick(tick));
             noteMissing(peer, nowMs);
             contacts.put(id, peer.state(nowMs));
-            areSettled &= peer.isSettled();
+            areSettled &= peer.heartbeat().map(PeerHeartbeat::isSettled).orElse(true);
         }
         reportSilence(nowMs);
         measure(nowMs, resumed);
@@ -236,18 +212,21 @@ public final class SocketPeerWatch implements PeerWatch {
 
     @Override
     public void callRoll(long number) {
+        if (onlyMeasures) {
+            return;
+        }
         executeUnlessClosed(() -> {
             rollCall = number;
             timer.wake();
             meter.disturb();
-            connections.values().forEach(peer -> peer.callRoll(number));
+            connections.values().forEach(peer -> peer.heartbeat().ifPresent(each -> each.callRoll(number)));
         });
     }
 
-    /** A node that decides alone cannot rely on other witnesses. */
+    /** A node that finds hangs by itself cannot rely on other witnesses. */
     @Override
     public void leaveToOthers(Set<Integer> nodeIds) {
-        if (reportsSilence() && !decidesAlone()) {
+        if (reportsSilence() && timeouts.hangMs() == 0) {
             meter.setHasRing(!nodeIds.isEmpty());
             executeUnlessClosed(() -> distant.set(nodeIds));
         }
@@ -296,7 +275,7 @@ public final class SocketPeerWatch implements PeerWatch {
         previous.ifPresent(added::continueFrom);
         connections.put(peer.id(), added);
         publishState(peer.id());
-        added.callRoll(rollCall);
+        added.heartbeat().ifPresent(each -> each.callRoll(rollCall));
         added.open();
     }
 
@@ -325,34 +304,29 @@ public final class SocketPeerWatch implements PeerWatch {
 
         @Override
         public void reported(Report report) {
-            if (report instanceof Dead dead) {
-                reportDead(dead);
+            if (report instanceof Dead dead && !onlyMeasures) {
+                meter.disturb();
+                LOG.info("Broker {} is suspected: {}", dead.brokerId(), dead.evidence());
+            }
+            listener.accept(report);
+        }
+
+        @Override
+        public void silenceChanged(int brokerId, boolean isSilent) {
+            if (onlyMeasures) {
+                return;
+            }
+            meter.disturb();
+            if (isSilent) {
+                LOG.info(
+                        "Broker {} has not responded to heartbeats for {} ms at {}",
+                        brokerId,
+                        timeouts.silenceMs(),
+                        connections.get(brokerId).address());
             } else {
-                listener.accept(report);
+                LOG.info("Broker {} is responding again", brokerId);
+                reportSilence(nowMs(loop));
             }
-        }
-
-        @Override
-        public void silent(int brokerId) {
-            if (onlyMeasures) {
-                return;
-            }
-            meter.disturb();
-            LOG.info(
-                    "Broker {} has not responded to heartbeats for {} ms at {}",
-                    brokerId,
-                    timeouts.silenceMs(),
-                    connections.get(brokerId).address());
-        }
-
-        @Override
-        public void respondsAgain(int brokerId) {
-            if (onlyMeasures) {
-                return;
-            }
-            meter.disturb();
-            LOG.info("Broker {} is responding again", brokerId);
-            reportSilence(nowMs(loop));
         }
     }
 
@@ -365,7 +339,7 @@ public final class SocketPeerWatch implements PeerWatch {
             // The host of a dead process was reached, so that peer is on neither side of a network partition.
             if (!peer.isDead()) {
                 // A sweep begins a round after the first heartbeat that was lost.
-                long leadMs = distant.contains(id) ? HeartbeatState.restMs(timeouts.shortestMs()) : 0;
+                long leadMs = distant.contains(id) ? timeouts.restMs() : 0;
                 (peer.isMissing(nowMs + leadMs) ? missing : responding).add(id);
             }
         });
@@ -380,25 +354,6 @@ public final class SocketPeerWatch implements PeerWatch {
         }
     }
 
-    private void reportDead(Dead report) {
-        if (onlyMeasures) {
-            return;
-        }
-        meter.disturb();
-        if (report.sign() != Sign.CLOSED_CONNECTIONS || limit.allows(report.brokerId(), nowMs(loop))) {
-            LOG.info("Broker {} is suspected: {}", report.brokerId(), report.evidence());
-            listener.accept(report);
-        } else {
-            LOG.warn(
-                    "Broker {} appears to have failed again ({}), but was already suspected {} times within {} s;"
-                            + " falling back to its ZooKeeper session timeout",
-                    report.brokerId(),
-                    report.evidence(),
-                    DeathReportLimit.MAX_REPORTS,
-                    DeathReportLimit.WINDOW_MS / 1_000);
-        }
-    }
-
     /**
      * While its own disk has stalled, this node treats itself as paused, and finds no further peer silent or hanging.
      * The peers may share that disk's fate, and must not declare each other dead. Any thread.
@@ -409,27 +364,22 @@ public final class SocketPeerWatch implements PeerWatch {
 
     @Override
     public boolean reportsSilence() {
-        return timeouts.silenceMs() > 0;
-    }
-
-    @Override
-    public boolean decidesAlone() {
-        return timeouts.hangMs() > 0;
+        return timeouts.silenceMs() > 0 && !onlyMeasures;
     }
 
     @Override
     public ConnectionState connectionState(int brokerId) {
-        return contacts.getOrDefault(brokerId, ConnectionState.CONNECTING);
+        return onlyMeasures ? ConnectionState.CONNECTED : contacts.getOrDefault(brokerId, ConnectionState.CONNECTING);
     }
 
     @Override
     public boolean mayHaveJustDied(int brokerId) {
-        return disconnects.contains(brokerId, nowMs(loop));
+        return !onlyMeasures && disconnects.contains(brokerId, nowMs(loop));
     }
 
     @Override
     public boolean hasRecentDisconnects() {
-        return disconnects.containsAny(nowMs(loop));
+        return !onlyMeasures && disconnects.containsAny(nowMs(loop));
     }
 
     static long nowMs(EventLoop loop) {

@@ -58,7 +58,7 @@ public final class BrokerReachability {
 
     private long missed(Step step) {
         return peers.registered().stream()
-                .filter(broker -> misses(broker, step))
+                .filter(broker -> misses(broker, step) && !peers.hasFailedToObject(broker.id()))
                 .filter(broker -> surveys.last(broker)
                         .filter(BrokerSurvey::refusesConnections)
                         .isEmpty())

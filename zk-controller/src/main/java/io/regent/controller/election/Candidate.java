@@ -279,6 +279,14 @@ public final class Candidate {
         }
     }
 
+    /** The nodes to which this one gives a head start may be the dead ones. */
+    void peersFailedToObject(Step step) {
+        if (role.get() instanceof Role.Waiting
+                && peers.dead().size() == peers.nodes().size() - 1) {
+            run(step);
+        }
+    }
+
     void preferred(Set<Integer> nodeIds, Step step) {
         preferredNodes = Set.copyOf(nodeIds);
         takeOverIfPreferred(step);

@@ -129,6 +129,7 @@ public final class Election {
             case StoreEvent.EpochObserved observed -> epochObserved(observed.epoch(), step);
             case StoreEvent.BrokersObserved observed -> registrationsChanged(step);
             case StoreEvent.ControllerOnlyNodesObserved observed -> registrationsChanged(step);
+            case StoreEvent.Unopposed accused -> candidate.peersFailedToObject(step);
             case StoreEvent.SilenceObserved observed -> {
                 incumbent.reportsChanged(step);
                 candidate.reportsChanged(step);

@@ -94,8 +94,8 @@ public final class ControllerLoop {
         this.ports = observes ? new LoopPorts(given.store(), given.link(), PeerWatch.NONE, given.timers()) : given;
         this.metrics = metrics;
         this.wakeUp = wakeUp;
-        this.membership = new Membership(settings, ports.peers().decidesAlone(), false);
-        this.detecting = observes ? new Membership(settings, detector.decidesAlone(), true) : membership;
+        this.membership = new Membership(settings, false);
+        this.detecting = observes ? new Membership(settings, true) : membership;
         this.election = new Election(settings, membership.peers());
         this.clock = new TermClock(ports.timers(), metrics, history);
         this.terms = new TermRunner(settings, ports, membership.peers(), cores, clock, this::after);
@@ -266,6 +266,7 @@ public final class ControllerLoop {
                 }
                 case MembershipEffect.LeaveToOthers distant -> watch.leaveToOthers(distant.nodeIds());
                 case MembershipEffect.CallRoll roll -> watch.callRoll(roll.number());
+                case MembershipEffect.Accuse accused -> ports.store().accuse(accused.reports());
                 case MembershipEffect.ReportSilent silent -> ports.store().reportSilent(silent.nodes());
                 case MembershipEffect.SetTimer due -> after(due.delayMs(), () -> toMembership(target, due.event()));
                 case MembershipEffect.ReplaceabilityChanged(Replaceability now) -> {

@@ -2,13 +2,13 @@ package io.regent.controller.loop;
 
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.membership.Peers;
-import io.regent.controller.port.CoordinationStore;
+import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Removes the registrations of dead brokers, which tells all nodes and tools, and closes the fence of a broker that is
@@ -19,18 +19,21 @@ import java.util.Set;
  */
 final class Deregistrations {
 
-    private final CoordinationStore store;
-    private final Peers peers;
-    private final Set<PeerWatch.Dead> postponed = new HashSet<>();
+    /** A broker whose session lasts much longer after its verdict is probably alive, so its registration stays. */
+    private static final long MAX_DELAY_MS = 15_000;
 
-    Deregistrations(CoordinationStore store, Peers peers) {
-        this.store = store;
+    private final LoopPorts ports;
+    private final Peers peers;
+    private final Map<PeerWatch.Dead, Long> postponedMs = new HashMap<>();
+
+    Deregistrations(LoopPorts ports, Peers peers) {
+        this.ports = ports;
         this.peers = peers;
     }
 
     void died(Term term, PeerWatch.Dead dead) {
         if (peers.knowsKafkaBroker()) {
-            postponed.add(dead);
+            postponedMs.put(dead, ports.timers().nowMs());
         } else {
             remove(term, dead);
         }
@@ -38,20 +41,20 @@ final class Deregistrations {
 
     /** Removes the postponed registrations that the stored ISRs allow. */
     void catchUp(ActiveTerm active) {
-        if (postponed.isEmpty() || !active.isSettled()) {
+        if (postponedMs.isEmpty() || !active.isSettled()) {
             return;
         }
-        postponed.retainAll(peers.dead());
-        for (PeerWatch.Dead dead : Set.copyOf(postponed)) {
-            if (!sharesIsr(active.image(), dead.brokerId())) {
-                postponed.remove(dead);
+        postponedMs.values().removeIf(sinceMs -> ports.timers().nowMs() - sinceMs > MAX_DELAY_MS);
+        for (PeerWatch.Dead dead : peers.dead()) {
+            if (postponedMs.containsKey(dead) && !sharesIsr(active.image(), dead.brokerId())) {
+                postponedMs.remove(dead);
                 remove(active.term(), dead);
             }
         }
     }
 
     private void remove(Term term, PeerWatch.Dead dead) {
-        store.deregisterDeadBroker(term, dead.brokerId(), dead.brokerEpoch());
+        ports.store().deregisterDeadBroker(term, dead.brokerId(), dead.brokerEpoch());
     }
 
     private static boolean sharesIsr(ClusterImage image, int brokerId) {

@@ -52,7 +52,7 @@ final class TermRunner {
         this.cores = cores;
         this.clock = clock;
         this.delays = delays;
-        this.deregistrations = new Deregistrations(ports.store(), peers);
+        this.deregistrations = new Deregistrations(ports, peers);
     }
 
     Optional<ActiveTerm> current() {

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>The controller's own connection to the broker must have closed, because a dying process closes all of them.
  *   <li>Another node must then answer a roll call. A node that has lost its own way to its peers sees the same as if
- *       they had all died, so without an answer it leaves the decision to the ZooKeeper sessions.
+ *       they had all died, so without an answer it accuses them in ZooKeeper. If any of them objects, or is unable to,
+ *       their sessions decide.
  * </ol>
  */
 public final class DeathReports {
@@ -28,9 +29,7 @@ public final class DeathReports {
     /** When this node's way to its peers returns, the detector has tried each of them again within this time. */
     public static final long RECONNECT_MS = 3_000;
 
-    /** After this time the checks become rare, and a report that nobody has confirmed is logged. */
-    private static final long FREQUENT_CHECKS_MS = 1_000;
-
+    /** The interval between the checks of a report that is at least this old. */
     private static final long LATER_RECHECK_MS = 1_000;
 
     /** A report that is no verdict yet, by the check that it waits for. */
@@ -44,16 +43,14 @@ public final class DeathReports {
 
     private final Peers peers;
     private final RollCalls rollCalls;
-    private final boolean decidesAlone;
     private final Map<Integer, Pending> pending = new TreeMap<>();
 
     /** Answers confirm reports for {@link #RECONNECT_MS} from this time. A later one ends an isolation. */
     private long confirmsFromMs = Long.MIN_VALUE;
 
-    DeathReports(Peers peers, RollCalls rollCalls, boolean decidesAlone) {
+    DeathReports(Peers peers, RollCalls rollCalls) {
         this.peers = peers;
         this.rollCalls = rollCalls;
-        this.decidesAlone = decidesAlone;
     }
 
     void died(PeerWatch.Dead dead, Step step) {
@@ -69,17 +66,19 @@ public final class DeathReports {
         }
         if (dead.sign() == PeerWatch.Sign.CLOSED_CONNECTIONS
                 && step.connections().linked().contains(dead.brokerId())) {
-            long delayMs = step.nowMs() - reportedMs < FREQUENT_CHECKS_MS ? RECHECK_MS : LATER_RECHECK_MS;
+            long delayMs = step.nowMs() - reportedMs < LATER_RECHECK_MS ? RECHECK_MS : LATER_RECHECK_MS;
             step.after(delayMs, new MembershipEvent.ConnectionCheckDue(dead, reportedMs));
             return;
         }
         rollCalls.begin(step);
-        if (decidesAlone && peers.nodes().size() <= 2) {
-            confirm(dead, step);
+        // A hung peer's host has accepted a connection, which shows that this node's network works. An accusation
+        // would not do, since a node whose disk or request handlers hang still objects.
+        if (dead.sign() == PeerWatch.Sign.MISSED_HEARTBEATS && peers.nodes().size() <= 2) {
+            confirm(dead, /* isUnopposed= */ false, step);
         } else {
             pending.put(dead.brokerId(), new AwaitingAnswer(dead));
             confirmsFromMs = Math.max(confirmsFromMs, step.nowMs());
-            step.after(FREQUENT_CHECKS_MS, new MembershipEvent.ConfirmationDue(dead));
+            step.after(RECONNECT_MS, new MembershipEvent.ConfirmationDue(dead));
         }
     }
 
@@ -89,15 +88,29 @@ public final class DeathReports {
             return;
         }
         if (step.nowMs() < confirmsFromMs + RECONNECT_MS) {
-            awaitingAnswer().forEach(dead -> confirm(dead, step));
+            awaitingAnswer().forEach(dead -> confirm(dead, /* isUnopposed= */ false, step));
         } else {
             awaitOtherPeers(step);
         }
     }
 
-    private void confirm(PeerWatch.Dead dead, Step step) {
+    /** Turns to ZooKeeper with the reports that the latest roll call has not confirmed in time. */
+    void accuse(Step step) {
+        if (!rollCalls.isRecent() && !awaitingAnswer().isEmpty()) {
+            step.add(new MembershipEffect.Accuse(awaitingAnswer()));
+        }
+    }
+
+    /** A report that has come since the accusation leads to another one, which decides on all of them. */
+    void unopposed(List<PeerWatch.Dead> accused, Step step) {
+        if (accused.containsAll(awaitingAnswer())) {
+            awaitingAnswer().forEach(dead -> confirm(dead, /* isUnopposed= */ true, step));
+        }
+    }
+
+    private void confirm(PeerWatch.Dead dead, boolean isUnopposed, Step step) {
         pending.remove(dead.brokerId());
-        peers.died(dead);
+        peers.died(dead, isUnopposed);
         step.add(new MembershipEffect.Suspected(dead));
     }
 

@@ -3,20 +3,19 @@ package io.regent.controller.membership;
 import static com.google.common.base.Preconditions.checkState;
 
 import io.regent.controller.port.PeerWatch;
+import io.regent.metadata.BrokerRegistration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the nodes that hang or fall silent again and again. Each time costs the writes of their ISRs a timeout, so such
- * a node has to work for a while before it gets its roles back. Every node sees the same verdicts, so leaders and later
- * controllers know the wait without anything being stored.
- *
- * <p>A death by closed connections does not count: it costs no timeout, and the next process is another one.
+ * Finds the processes that are suspected again and again. Each verdict interrupts the writes of their ISRs, so such a
+ * node has to work for a while before it gets its roles back. Each node counts for itself, so nothing is stored.
  */
 public final class FlappingNodes {
 
@@ -41,9 +40,17 @@ public final class FlappingNodes {
 
     private final Map<Integer, History> histories = new HashMap<>();
 
-    /** Counts the verdicts of a step. Nodes that are gone are forgotten, so that a restart ends the wait. */
+    /** The timestamp of each node's registration, which is the same for all registrations of one process. */
+    private final Map<Integer, Long> processes = new HashMap<>();
+
+    /** Counts the verdicts of a step. A restart ends the wait, so the deaths of different processes do not add up. */
     void update(Peers peers, Step step) {
         histories.keySet().removeIf(id -> !peers.isWatched(id));
+        for (BrokerRegistration node : peers.nodes()) {
+            if (!Objects.equals(processes.put(node.id(), node.timestampMs()), node.timestampMs())) {
+                histories.remove(node.id());
+            }
+        }
         for (MembershipEffect effect : List.copyOf(step.effects())) {
             if (effect instanceof MembershipEffect.Suspected verdict) {
                 suspected(verdict.dead(), step.nowMs());
@@ -57,9 +64,7 @@ public final class FlappingNodes {
 
     private void suspected(PeerWatch.Dead dead, long nowMs) {
         History before = histories.get(dead.brokerId());
-        if (dead.sign() == PeerWatch.Sign.CLOSED_CONNECTIONS) {
-            histories.remove(dead.brokerId());
-        } else if (before instanceof Back back && nowMs - back.sinceMs() <= FORGET_MS) {
+        if (before instanceof Back back && nowMs - back.sinceMs() <= FORGET_MS) {
             histories.put(dead.brokerId(), new Down(Math.clamp(2 * back.waitMs(), FIRST_WAIT_MS, MAX_WAIT_MS)));
         } else if (!(before instanceof Down)) {
             histories.put(dead.brokerId(), new Down(0));

@@ -18,7 +18,7 @@ import java.util.List;
  * DeathReports, from this node's own sockets:
  *   alive           to AwaitingClose   when the detector reports a death
  *   AwaitingClose   to AwaitingAnswer  when the controller's connection has closed too; a roll call begins
- *   AwaitingAnswer  to suspected       when another node answers
+ *   AwaitingAnswer  to suspected       when another node answers, or else when no node objects to an accusation
  *   any state       to alive           when the node responds
  *
  * SilentNodes, from the witnesses' reports in ZooKeeper:
@@ -38,15 +38,12 @@ public final class Membership {
     private int controllerId = Replaceability.NO_CONTROLLER;
     private Replaceability replaceability = Replaceability.UNKNOWN;
 
-    /**
-     * @param decidesAlone see {@link PeerWatch#decidesAlone}
-     * @param isObserver whether the verdicts are only recorded. The reports of other observers then count too
-     */
-    public Membership(NodeSettings settings, boolean decidesAlone, boolean isObserver) {
+    /** @param isObserver whether the verdicts are only recorded. The reports of other observers then count too */
+    public Membership(NodeSettings settings, boolean isObserver) {
         this.isObserver = isObserver;
         this.rollCalls = new RollCalls(settings.nodeId());
         this.peers = new Peers(settings.nodeId(), rollCalls, flapping);
-        this.deaths = new DeathReports(peers, rollCalls, decidesAlone);
+        this.deaths = new DeathReports(peers, rollCalls);
         this.silentNodes = new SilentNodes(settings, peers, rollCalls);
     }
 
@@ -64,7 +61,10 @@ public final class Membership {
             case MembershipEvent.ConnectionCheckDue due -> deaths.checkConnection(due.dead(), due.reportedMs(), step);
             case MembershipEvent.ConfirmationDue due -> deaths.warnIfUnconfirmed(due.dead());
             case MembershipEvent.RollCallDue due -> rollCalls.begin(step);
-            case MembershipEvent.RollCallTimedOut timeout -> rollCalls.timedOut(timeout.number());
+            case MembershipEvent.RollCallTimedOut timeout -> {
+                rollCalls.timedOut(timeout.number());
+                deaths.accuse(step);
+            }
             case MembershipEvent.FlappingWaitEnded ended -> {}
         }
         if (!isObserver) {
@@ -93,6 +93,7 @@ public final class Membership {
                 peers.controllerOnlyNodesObserved(observed.controllers(), step);
                 silentNodes.registrationsChanged(step);
             }
+            case StoreEvent.Unopposed accused -> deaths.unopposed(accused.reports(), step);
             case StoreEvent.SilenceObserved observed ->
                 silentNodes.observed(isObserver ? observed.withObservers() : observed.reports(), step);
             case StoreEvent.ControllerObserved observed ->

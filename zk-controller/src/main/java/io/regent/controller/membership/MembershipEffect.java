@@ -14,6 +14,8 @@ public sealed interface MembershipEffect {
 
     record CallRoll(long number) implements MembershipEffect {}
 
+    record Accuse(List<PeerWatch.Dead> reports) implements MembershipEffect {}
+
     record ReportSilent(Set<PeerWatch.Silent> nodes) implements MembershipEffect {}
 
     record SetTimer(long delayMs, MembershipEvent event) implements MembershipEffect {}

@@ -41,6 +41,9 @@ public final class Peers {
     private final Map<Integer, Long> firstEpochs = new HashMap<>();
     /** The deaths that this node has detected itself, by node id. */
     private final Map<Integer, PeerWatch.Dead> deaths = new TreeMap<>();
+    /** Whether the latest death of each node rests on an accusation. */
+    private final Map<Integer, Boolean> unopposed = new HashMap<>();
+
     /** The witnesses' verdicts on other nodes, by node id. */
     private final Map<Integer, Silence> silences = new TreeMap<>();
 
@@ -102,8 +105,14 @@ public final class Peers {
         witnessesAgainstThis = now.verdict(ownId, witnessesAgainstThis);
     }
 
-    void died(PeerWatch.Dead dead) {
+    void died(PeerWatch.Dead dead, boolean isUnopposed) {
         deaths.put(dead.brokerId(), dead);
+        unopposed.put(dead.brokerId(), isUnopposed);
+    }
+
+    /** Whether the node is missing in ZooKeeper too, so that this node's own network is not to blame. */
+    public boolean hasFailedToObject(int nodeId) {
+        return deaths.containsKey(nodeId) && unopposed.get(nodeId) && isOfLastRegistration(deaths.get(nodeId));
     }
 
     /** Records that a peer has responded to this node. The witnesses may still report that peer as silent. */

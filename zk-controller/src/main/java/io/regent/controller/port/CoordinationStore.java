@@ -90,6 +90,9 @@ public interface CoordinationStore extends AutoCloseable {
      */
     void reportSilent(Set<PeerWatch.Silent> nodes);
 
+    /** Accuses these nodes of being dead. The outcome is {@link StoreEvent.Unopposed}, or none. */
+    void accuse(List<PeerWatch.Dead> reports);
+
     /** Stops delivering events. */
     @Override
     void close();

@@ -115,6 +115,9 @@ public sealed interface StoreEvent {
         }
     }
 
+    /** Each of these accused nodes has promised to object while it is alive, and none has objected in time. */
+    record Unopposed(List<PeerWatch.Dead> reports) implements ForMembership {}
+
     /** A change that the loop only passes on to the core. */
     record Observed(Event event) implements StoreEvent {}
 

@@ -276,8 +276,7 @@ class PeerHeartbeatTest {
             watch.start(reports::add);
             watchBeside(healthy, 77);
             respond(acceptHeartbeat());
-            // Each round causes two reports.
-            for (int round = 0; round <= DeathReportLimit.MAX_REPORTS / 2; round++) {
+            for (int round = 0; round < 6; round++) {
                 await().until(() -> reports.stream().anyMatch(Dead.class::isInstance)
                         && reports.contains(new Silence(Set.of(new Silent(2, true)))));
                 reports.clear();

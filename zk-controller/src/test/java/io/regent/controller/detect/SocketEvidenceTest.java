@@ -68,15 +68,4 @@ class SocketEvidenceTest {
         assertThat(left.refused().nextTryMs()).isBetween(10L, 99L);
         assertThat(left.refused().refused().nextTryMs()).isEqualTo(SocketEvidence.RETRY_MS);
     }
-
-    @Test
-    void reportsAboutTheSamePeerAreLimited() {
-        DeathReportLimit limit = new DeathReportLimit();
-        for (int i = 0; i < DeathReportLimit.MAX_REPORTS; i++) {
-            assertThat(limit.allows(1, i)).isTrue();
-        }
-        assertThat(limit.allows(1, 100)).isFalse();
-        assertThat(limit.allows(2, 100)).isTrue();
-        assertThat(limit.allows(1, DeathReportLimit.WINDOW_MS)).isTrue();
-    }
 }

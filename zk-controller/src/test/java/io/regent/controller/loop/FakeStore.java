@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 
 /** A store that only records the calls; the test delivers the outcomes. */
 final class FakeStore implements CoordinationStore {
+    List<PeerWatch.Dead> accused = List.of();
 
     final List<Written> commits = new ArrayList<>();
     final List<Integer> expected = new ArrayList<>();
@@ -78,6 +79,11 @@ final class FakeStore implements CoordinationStore {
     @Override
     public void resign(Term term) {
         resignations.add(term);
+    }
+
+    @Override
+    public void accuse(List<PeerWatch.Dead> reports) {
+        accused = reports;
     }
 
     @Override

@@ -197,15 +197,35 @@ class RollCallTest extends PeerFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, false, false", "2, true, true", "3, true, false"})
-    void aNodeActsWithoutAnAnswerOnlyIfItHasOnePeerAndMayDecideAlone(int nodes, boolean decidesAlone, boolean acts) {
-        peers.decidesAlone = decidesAlone;
-        // The loop reads this setting when it is created.
-        start();
+    @CsvSource({"2, true", "3, false"})
+    void aNodeActsOnAHangWithoutAnAnswerOnlyIfItHasOnePeer(int nodes, boolean acts) {
         deliver(observed(IntStream.rangeClosed(1, nodes).toArray()), new StoreEvent.ElectionLost(OptionalInt.of(2)));
 
-        die(2);
+        peers.hang(2, epochOf(2));
+        run();
 
         assertThat(store.replacedControllers.contains(2)).isEqualTo(acts);
+    }
+
+    @Test
+    void aDeathThatARollCallConfirmsNeedsNoAccusation() {
+        die(4);
+        answer(2);
+        pass(RollCalls.MAX_WAIT_MS);
+
+        assertThat(store.accused).isEmpty();
+    }
+
+    @Test
+    void anAccusationCountsOnlyIfItCoversAllUnconfirmedDeaths() {
+        die(4);
+        pass(RollCalls.MAX_WAIT_MS);
+        die(3);
+        deliver(new StoreEvent.Unopposed(store.accused));
+        assertThat(loop.status().suspected()).isEmpty();
+
+        pass(RollCalls.MAX_WAIT_MS);
+        deliver(new StoreEvent.Unopposed(store.accused));
+        assertThat(loop.status().suspected()).containsOnly(3, 4);
     }
 }

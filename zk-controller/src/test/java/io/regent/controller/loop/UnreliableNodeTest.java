@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -218,15 +219,31 @@ class UnreliableNodeTest extends PeerFixture {
     }
 
     @Test
-    void deathsCauseNoWait() {
-        for (int death = 0; death < 3; death++) {
+    void theDeathsOfDifferentProcessesCauseNoWait() {
+        for (int death = 1; death <= 3; death++) {
+            long epoch = epochOf(2) + death;
+            peers.die(2, epoch - 1);
+            run();
+            BrokerRegistration restarted = new BrokerRegistration(
+                    2, epoch, broker(2, epoch).endpoints(), Optional.empty(), -1, Map.of(), epoch, 5);
+            deliver(new StoreEvent.BrokersObserved(List.of(broker(1, epochOf(1)), restarted, broker(3, epochOf(3)))));
+            peers.revive(2, epoch);
+            run();
+        }
+
+        assertThat(unreliable().flapping()).isEmpty();
+    }
+
+    @Test
+    void aProcessThatIsWronglyFoundDeadTwiceHasToWait() {
+        for (int death = 0; death < 2; death++) {
             peers.die(2, epochOf(2));
             run();
             peers.revive(2, epochOf(2));
             run();
         }
 
-        assertThat(unreliable().flapping()).isEmpty();
+        assertThat(unreliable().flapping()).containsExactly(2);
     }
 
     @Test

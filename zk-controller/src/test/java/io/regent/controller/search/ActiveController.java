@@ -192,7 +192,11 @@ final class ActiveController {
 
     private boolean deregisters(Node observer, Node node) {
         boolean sharesIsr = state.isr().size() > 1 && state.isr().contains(node.id);
-        return node.isRegent() && observer.hasSeenDie(node) && !(observer.knowsKafkaBroker && sharesIsr);
+        // A running broker would register again at once.
+        return node.isRegent()
+                && !node.runs()
+                && observer.hasSeenDie(node)
+                && !(observer.knowsKafkaBroker && sharesIsr);
     }
 
     private Event.BrokersObserved observe(Node observer) {

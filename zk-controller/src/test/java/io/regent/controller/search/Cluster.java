@@ -98,7 +98,10 @@ final class Cluster {
             case START -> start(node, choices);
             case REPORT -> node.isPauseReported = true;
             case RESUME -> resume(node);
-            case CUT -> node.isCut = true;
+            case CUT -> {
+                node.isCut = true;
+                node.objectsLate = setup.variant() == Setup.Variant.LATE_OBJECTIONS;
+            }
             case CUT_FROM_LEADER -> node.cutFrom = node.role.leader();
             case NOTICE_CUT -> removeCutOffFollower(node);
             case FLAP -> node.isFlapping = true;

@@ -31,6 +31,9 @@ public final class Node {
     Status status = Status.RUNNING;
     boolean isCut;
 
+    /** Whether the nodes beyond a cut take this node for dead. That follows from the setup. */
+    boolean objectsLate;
+
     /** The one broker from which this node cannot fetch, or 0. */
     int cutFrom;
 
@@ -92,6 +95,7 @@ public final class Node {
         Node copy = new Node(id, rules);
         copy.status = status;
         copy.isCut = isCut;
+        copy.objectsLate = objectsLate;
         copy.cutFrom = cutFrom;
         copy.isFlapping = isFlapping;
         copy.epoch = epoch;
@@ -143,7 +147,7 @@ public final class Node {
 
     /** A node finds a death by its connections only if it had any to that process. */
     boolean hasSeenDie(Node other) {
-        return other.isDown() && other.isIn(heard);
+        return (other.isDown() || (other.isCut && other.objectsLate && !isCut)) && other.isIn(heard);
     }
 
     int bit() {

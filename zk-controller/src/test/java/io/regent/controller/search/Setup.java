@@ -20,6 +20,7 @@ record Setup(List<BrokerRules> nodes, int replicaCount, int minIsr, boolean uncl
     enum Variant {
         USUAL(""),
         NO_WITNESSES(", too few witnesses for a verdict of silence"),
+        LATE_OBJECTIONS(", a node behind a cut is accused and objects too late"),
         BROKER_ROLE_ONLY(", node 1 cannot be the controller"),
         NO_RIGHTS(", the controller may not describe topics or settings");
 
@@ -44,7 +45,7 @@ record Setup(List<BrokerRules> nodes, int replicaCount, int minIsr, boolean uncl
     }
 
     boolean hasWitnesses() {
-        return variant != Variant.NO_WITNESSES;
+        return variant != Variant.NO_WITNESSES && variant != Variant.LATE_OBJECTIONS;
     }
 
     boolean hasRights() {

@@ -18,6 +18,7 @@ final class Setups {
         List<Setup> all = new ArrayList<>();
         add(all, 2, Variant.USUAL, REGENT, REGENT, REGENT);
         add(all, 2, Variant.NO_WITNESSES, REGENT, REGENT);
+        add(all, 2, Variant.LATE_OBJECTIONS, REGENT, REGENT);
         add(all, 2, Variant.NO_RIGHTS, REGENT, REGENT, REGENT);
         add(all, 2, Variant.USUAL, REGENT, REGENT, KAFKA_3_9);
         add(all, 2, Variant.BROKER_ROLE_ONLY, REGENT, KAFKA_3_9, KAFKA_3_9);

@@ -73,6 +73,9 @@ final class LastingMistake {
                 .filter(node -> node != made.node())
                 .filter(node -> mayVacate || !world.controllerNode().equals(Optional.of(node)))
                 .toList();
+        if (healthy.isEmpty()) {
+            return;
+        }
         SimNode node = healthy.get(clock.chance(healthy.size()));
         if (clock.oneIn(2)) {
             world.trace().add("node " + node.id() + " is killed");

@@ -37,7 +37,8 @@ final class RandomTargets {
 
     Replicas brokers() {
         List<Integer> ids = new ArrayList<>(world.brokerIds());
-        int[] chosen = new int[1 + clock.chance(MAX_REPLICAS)];
+        int[] chosen = new int
+                [Math.min(1 + clock.chance(MAX_REPLICAS), world.brokerIds().size())];
         for (int i = 0; i < chosen.length; i++) {
             chosen[i] = ids.remove(clock.chance(ids.size()));
         }

@@ -69,8 +69,9 @@ public final class SimController {
         this.peers = new SimPeers(world, node);
         this.preferred = new BrokerRegistrar(session, RegentNodeZnodes.PREFERRED, epoch -> {});
         this.store = new ZkStore(session, node.id(), registrar::isRegistered, world::nextTopicId);
-        if (world.knowsRing(node.id())) {
-            store.joinRing(Optional.of("rack-" + node.id() % SimWorld.Large.RACKS));
+        if (world.isOfThisRelease(node.id())) {
+            store.silenceReporter().promiseObjections();
+            store.silenceReporter().joinRing(Optional.of("rack-" + node.id() % SimWorld.Large.RACKS));
         }
         this.channels = new BrokerChannels(
                 new LinkSettings(

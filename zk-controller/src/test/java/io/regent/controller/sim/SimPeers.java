@@ -126,10 +126,9 @@ public final class SimPeers implements PeerWatch {
         return nodeId == node.id() || aliveMs.getOrDefault(nodeId, Long.MIN_VALUE) >= sinceMs;
     }
 
-    /** Whether another node has answered since then, or the operator lets this node decide alone on its only peer. */
-    boolean isConfirmedSince(long sinceMs) {
-        return aliveMs.values().stream().anyMatch(sentMs -> sentMs >= sinceMs)
-                || (world.timeouts().hangMs() > 0 && pairedUntilMs >= sinceMs);
+    /** Whether another node has answered since then, or this node has found that its only peer hangs. */
+    boolean isConfirmedSince(long sinceMs, boolean isHang) {
+        return aliveMs.values().stream().anyMatch(sentMs -> sentMs >= sinceMs) || (isHang && pairedUntilMs >= sinceMs);
     }
 
     @Override
@@ -140,11 +139,6 @@ public final class SimPeers implements PeerWatch {
     @Override
     public void leaveToOthers(Set<Integer> nodeIds) {
         detector.leaveToOthers(nodeIds);
-    }
-
-    @Override
-    public boolean decidesAlone() {
-        return detector.decidesAlone();
     }
 
     @Override

@@ -60,7 +60,7 @@ public final class SimWorld implements AutoCloseable {
     private static final long MIN_CONTROLLER_NODES = 2;
 
     private final long seed;
-    private final Set<Integer> withoutRing;
+    private final Set<Integer> older;
     private final SimClock clock;
     private final SimTrace trace;
     private final SimZooKeeper zooKeeper;
@@ -115,9 +115,9 @@ public final class SimWorld implements AutoCloseable {
     /**
      * A cluster of Regent's brokers in three racks, with the default timeouts.
      *
-     * @param withoutRing the brokers that know nothing of a ring of witnesses, like those of 0.10.0
+     * @param older the brokers that know nothing of a ring of witnesses or of accusations, like those of 0.10.0
      */
-    record Large(int brokers, Set<Integer> withoutRing) {
+    record Large(int brokers, Set<Integer> older) {
         static final int RACKS = 3;
         static final long SILENCE_MS = 2_000;
     }
@@ -128,7 +128,7 @@ public final class SimWorld implements AutoCloseable {
 
     SimWorld(long seed, boolean traced, Optional<Large> large) {
         this.seed = seed;
-        this.withoutRing = large.map(Large::withoutRing).orElse(Set.of());
+        this.older = large.map(Large::older).orElse(Set.of());
         this.clock = new SimClock(seed);
         this.trace = SimTrace.begin(clock, traced);
         this.uncleanAllowed = clock.oneIn(6);
@@ -167,8 +167,8 @@ public final class SimWorld implements AutoCloseable {
         addNodes(large.map(Large::brokers).orElse(3 + clock.chance(3)), mixture);
     }
 
-    boolean knowsRing(int nodeId) {
-        return !withoutRing.contains(nodeId);
+    boolean isOfThisRelease(int nodeId) {
+        return !older.contains(nodeId);
     }
 
     private long randomTimeoutMs() {
@@ -185,7 +185,7 @@ public final class SimWorld implements AutoCloseable {
         }
         long candidates =
                 nodes.values().stream().filter(SimNode::runsController).count();
-        long controllers = Math.max(MIN_CONTROLLER_NODES - candidates, clock.oneIn(4) ? 1 : 0);
+        long controllers = Math.max(MIN_CONTROLLER_NODES - candidates, clock.oneIn(4) && brokers > 2 ? 1 : 0);
         for (int i = 1; i <= controllers; i++) {
             add(brokers + i, new SimRole(SimRole.Kind.CONTROLLER, candidacy(!hasKafkaController || somePreferred)));
         }

@@ -4,6 +4,7 @@ import io.regent.controller.port.PeerWatch;
 import io.regent.controller.sim.runtime.SimClock;
 import io.regent.controller.sim.zookeeper.SimTree;
 import io.regent.controller.sim.zookeeper.SimZooKeeper;
+import io.regent.controller.zk.registry.Accusations;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import java.util.ArrayList;
@@ -19,6 +20,9 @@ public final class Suspicions {
 
     private final SimClock clock;
     private final List<Ground> grounds = new ArrayList<>();
+
+    /** The times in which nodes were accused and had not objected. They are no grounds by themselves. */
+    private final List<Ground> accusations = new ArrayList<>();
 
     private sealed interface Source {}
 
@@ -59,6 +63,7 @@ public final class Suspicions {
     /** A transaction was committed. */
     void agreed(SimZooKeeper.Txn txn) {
         for (SimTree.Change change : txn.changes()) {
+            noteAccusation(change);
             if (!change.isCreation() && !change.isDeletion()) {
                 continue;
             }
@@ -72,6 +77,26 @@ public final class Suspicions {
                 znodeChanged(path, Integer.parseInt(name), change.isDeletion());
             }
         }
+    }
+
+    private void noteAccusation(SimTree.Change change) {
+        String prefix = SilenceZnodes.PARENT + "/alive-";
+        if (change.path().startsWith(prefix)) {
+            int id = Integer.parseInt(change.path().substring(prefix.length()));
+            accusations.stream()
+                    .filter(each -> each.suspect == id)
+                    .forEach(each -> each.untilMs = Math.min(each.untilMs, clock.nowMs()));
+            if (change.isOfData() && change.after().version() % 2 == 1) {
+                accusations.add(new Ground(new Znode(change.path()), id, false, clock.nowMs()));
+            }
+        }
+    }
+
+    private boolean hasIgnoredAccusation(int suspect, long sinceMs) {
+        return accusations.stream()
+                .filter(each -> each.suspect == suspect)
+                .anyMatch(each -> Math.min(each.untilMs, clock.nowMs()) - Math.max(each.fromMs, sinceMs)
+                        >= Accusations.OBJECTION_MS);
     }
 
     private void znodeChanged(String path, int suspect, boolean isGround) {
@@ -97,12 +122,15 @@ public final class Suspicions {
         return groundsOf(controller, suspect).anyMatch(ground -> ground.provesDeath);
     }
 
-    /** Whether only this node's own detector suspects the other node, and no node has answered it since. */
+    /**
+     * Whether only this node's own detector suspects the other node, and neither a node nor ZooKeeper confirms that.
+     */
     public boolean isUnconfirmed(SimController controller, int suspect) {
         return earliestVerdictMs(controller, suspect).isPresent()
                 && groundsOf(controller, suspect)
                         .noneMatch(ground -> ground.source instanceof Znode
-                                || controller.peers().isConfirmedSince(ground.fromMs));
+                                || controller.peers().isConfirmedSince(ground.fromMs, !ground.provesDeath)
+                                || hasIgnoredAccusation(suspect, ground.fromMs));
     }
 
     private Stream<Ground> groundsOf(SimController controller, int suspect) {

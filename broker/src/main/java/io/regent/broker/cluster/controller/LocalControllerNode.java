@@ -127,9 +127,12 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 linkSettings(config, self.id(), config.hasBrokerRole() ? Optional.empty() : Optional.of(registration));
         ZkStore store = new ZkStore(cluster.session(), self.id(), nodeRegistration::isRegistered);
         if (settings.onlyObserves()) {
-            store.onlyObserve();
+            store.silenceReporter().onlyObserve();
         }
-        store.joinRing(registration.rack());
+        if (config.watchesPeers()) {
+            store.silenceReporter().promiseObjections();
+        }
+        store.silenceReporter().joinRing(registration.rack());
         store.prepare();
         Connector connector =
                 new Connector(config.controllerListenerName().value(), HostResolver.SYSTEM, controlSecurity);

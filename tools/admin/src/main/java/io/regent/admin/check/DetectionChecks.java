@@ -4,9 +4,10 @@ import com.google.common.primitives.Longs;
 import io.regent.admin.check.HostLossChecks.Detection;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.RegentConfigs;
-import io.regent.controller.detect.DetectionDelays;
 import io.regent.controller.detect.HeartbeatTimeouts;
+import io.regent.controller.membership.RollCalls;
 import io.regent.controller.port.SilenceReports;
+import io.regent.controller.zk.registry.Accusations;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
 import java.util.ArrayList;
@@ -150,11 +151,16 @@ final class DetectionChecks {
                         && !says(node, RegentConfigs.FAILURE_DETECTION_CONFIG, RegentConfigs.FAILURE_DETECTION_OBSERVE))
                 .toList();
         if (death == Death.KILLED) {
-            boolean lacksThirdNode = regentNodes.size() + kafkaBrokers.size() < 3 && timeouts.hangMs() == 0;
-            return watchers.isEmpty() || lacksThirdNode
-                    ? bySession(id, moreNodes(1) + ".")
-                    : new Notice(
-                            Optional.of(DetectionDelays.killedMs()), "its closed connections", Optional.empty(), "");
+            boolean lacksThirdNode = regentNodes.size() + kafkaBrokers.size() < 3;
+            boolean objects = regentNodes.contains(id)
+                    && !says(id, RegentConfigs.FAILURE_DETECTION_CONFIG, RegentConfigs.FAILURE_DETECTION_SESSION);
+            if (watchers.isEmpty() || (lacksThirdNode && !objects)) {
+                return bySession(id, moreNodes(1) + ".");
+            }
+            long ms = HeartbeatTimeouts.KILLED_MS
+                    + (lacksThirdNode ? RollCalls.MAX_WAIT_MS + Accusations.OBJECTION_MS : 0);
+            String by = "its closed connections" + (lacksThirdNode ? " if both nodes are newer than Regent 1.0.0" : "");
+            return new Notice(Optional.of(ms), by, Optional.empty(), "");
         }
         long witnesses = watchers.stream()
                 .filter(node -> !says(node, RegentConfigs.SILENCE_TIMEOUT_MS_CONFIG, "0"))
@@ -164,11 +170,11 @@ final class DetectionChecks {
         boolean alone = death == Death.HANG && timeouts.hangMs() > 0 && !watchers.isEmpty();
         if (alone && (!byVote || timeouts.hangMs() < timeouts.silenceMs())) {
             return byHeartbeats(
-                    DetectionDelays.hangingMs(timeouts), "heartbeats", RegentConfigs.HEARTBEAT_TIMEOUT_MS_CONFIG);
+                    timeouts.restMs() + timeouts.hangMs(), "heartbeats", RegentConfigs.HEARTBEAT_TIMEOUT_MS_CONFIG);
         }
         if (byVote) {
             return byHeartbeats(
-                    DetectionDelays.silentMs(timeouts),
+                    timeouts.restMs() + timeouts.silenceMs(),
                     "a vote of Regent's nodes",
                     RegentConfigs.SILENCE_TIMEOUT_MS_CONFIG);
         }

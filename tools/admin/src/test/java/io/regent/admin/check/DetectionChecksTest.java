@@ -32,11 +32,11 @@ class DetectionChecksTest {
     }
 
     @Test
-    void oneOfTwoNodesWaitsForTheSessionOfTheOtherUnlessItMayDecideAlone() {
+    void oneOfTwoNodesWaitsForTheSessionOfTheOtherUnlessThatCanObject() {
         assertThat(finding("broker-killed", 1).message()).contains(SESSION);
 
-        given.with("regent.failure.heartbeat.timeout.ms", "1000");
-        assertThat(finding("broker-killed", 1).message()).contains("closed connections");
+        given.regent(1, Map.of());
+        assertThat(finding("broker-killed", 1).message()).contains("closed connections", "860 ms");
     }
 
     @Test

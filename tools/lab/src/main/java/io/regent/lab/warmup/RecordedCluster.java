@@ -4,7 +4,6 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
-import io.regent.broker.RegentConfigs;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.local.FreePorts;
@@ -69,8 +68,7 @@ final class RecordedCluster implements ClusterUnderTest {
     }
 
     private void start(Consumer<Path> zooKeeper) {
-        // Only with this key does one of two nodes act on the other's death. No hang is part of the recording.
-        cluster.writeProperties(Map.of(RegentConfigs.HEARTBEAT_TIMEOUT_MS_CONFIG, Long.toString(START_TIMEOUT_MS)));
+        cluster.writeProperties(Map.of());
         Path properties = cluster.files().properties(NodeName.ZOOKEEPER);
         Thread.ofPlatform().daemon().name("zookeeper").start(() -> zooKeeper.accept(properties));
         NodeReadiness readiness = new NodeReadiness(cluster, START_TIMEOUT_MS);

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's znodes under {@link SilenceZnodes#PARENT} as they should be: one that makes it a witness, and one
- * that names the nodes that are silent to it. Session's thread only.
+ * Keeps this node's znodes under {@link SilenceZnodes#PARENT} as they should be: one that makes it a witness, one that
+ * names the nodes that are silent to it, and one for {@link Accusations}. Session's thread only.
  *
  * <p>The owner calls {@link #observed} with the children of that parent after each change, so whatever another session
  * of this node left, or removed when it expired, is corrected too.
@@ -55,6 +55,7 @@ public final class SilenceReporter {
     private long writtenInSession;
 
     private volatile boolean onlyObserves;
+    private volatile Optional<String> alivePath = Optional.empty();
     private volatile Optional<String> ringPath = Optional.empty();
     /** The most witnesses that the cluster has had, with this node; 0 until they were read. */
     private int mostWitnesses;
@@ -87,6 +88,11 @@ public final class SilenceReporter {
         onlyObserves = true;
     }
 
+    /** Promises that this node objects to {@link Accusations}. Any thread, before the first report. */
+    public void promiseObjections() {
+        alivePath = Optional.of(SilenceZnodes.alivePath(nodeId));
+    }
+
     /** Lets this node join the {@link WitnessRing} once the cluster is large. Any thread, before the first report. */
     public void joinRing(Optional<String> rack) {
         ringPath = Optional.of(SilenceZnodes.ringPath(nodeId, rack));
@@ -107,11 +113,11 @@ public final class SilenceReporter {
 
     /** The paths that should exist. */
     private Set<String> wanted() {
-        return Stream.concat(
-                        reportPaths.stream(),
-                        ringPath.filter(any -> mostWitnesses > WitnessRing.MAX_WITHOUT_RING).stream())
-                .map(path -> onlyObserves ? SilenceZnodes.ofObserver(path) : path)
-                .collect(Collectors.toSet());
+        Optional<String> inRing =
+                ringPath.filter(any -> !reportPaths.isEmpty() && mostWitnesses > WitnessRing.MAX_WITHOUT_RING);
+        Stream<String> ofWitness = Stream.concat(reportPaths.stream(), inRing.stream())
+                .map(path -> onlyObserves ? SilenceZnodes.ofObserver(path) : path);
+        return Stream.concat(ofWitness, alivePath.stream()).collect(Collectors.toSet());
     }
 
     /** Called with the names of all children of the parent. */
@@ -121,14 +127,7 @@ public final class SilenceReporter {
         for (String child : children) {
             String name = SilenceZnodes.asWitness(child);
             SilenceZnodes.witness(name).ifPresent(witnesses::add);
-            boolean isOwn = SilenceZnodes.witness(name).orElse(-1) == nodeId
-                    || SilenceZnodes.ringMember(name)
-                            .filter(member -> member.witness() == nodeId)
-                            .isPresent()
-                    || SilenceZnodes.report(name)
-                            .filter(report -> report.witness() == nodeId)
-                            .isPresent();
-            if (isOwn) {
+            if (SilenceZnodes.isWrittenBy(nodeId, name)) {
                 own.add(SilenceZnodes.PARENT + "/" + child);
             }
         }
@@ -140,10 +139,7 @@ public final class SilenceReporter {
     private void adjust() {
         // A witness without its place in the ring would dissolve the ring, so both znodes must be created together.
         boolean awaitsWitnesses = ringPath.isPresent() && mostWitnesses == 0;
-        if (working
-                || reportPaths.isEmpty()
-                || awaitsWitnesses
-                || session.handle().isEmpty()) {
+        if (working || wanted().isEmpty() || awaitsWitnesses || session.handle().isEmpty()) {
             return;
         }
         ZkHandle handle = session.handle().get();

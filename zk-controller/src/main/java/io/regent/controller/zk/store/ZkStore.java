@@ -16,6 +16,7 @@ import io.regent.controller.zk.cache.TopicCacheListener;
 import io.regent.controller.zk.election.ControllerElection;
 import io.regent.controller.zk.election.ControllerListing;
 import io.regent.controller.zk.election.OwnControllerZnode;
+import io.regent.controller.zk.registry.Accusations;
 import io.regent.controller.zk.registry.RegistrationTags;
 import io.regent.controller.zk.registry.SilenceReporter;
 import io.regent.controller.zk.shared.MovesReader;
@@ -72,6 +73,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     private final TopicCache topicCache;
     private final ControllerWatches watches;
     private final SilenceReporter silence;
+    private final Accusations accusations;
     private final DeletionMarkers deletionMarkers;
     private final ControllerListing listing;
     private final OwnControllerZnode ownZnode;
@@ -109,6 +111,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         this.listing = new ControllerListing(session);
         this.ownZnode = new OwnControllerZnode(session, () -> !closed && committer == null && !election.isRunning());
         this.silence = new SilenceReporter(session, brokerId);
+        this.accusations = new Accusations(session, brokerId);
         this.watches = new ControllerWatches(
                 session,
                 brokerId,
@@ -325,14 +328,15 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         });
     }
 
-    /** As {@link SilenceReporter#onlyObserve}. */
-    public void onlyObserve() {
-        silence.onlyObserve();
+    @Override
+    public void accuse(List<PeerWatch.Dead> reports) {
+        List<Integer> ids = reports.stream().map(PeerWatch.Dead::brokerId).toList();
+        session.thread().execute(() -> accusations.accuse(ids, () -> report(new StoreEvent.Unopposed(reports))));
     }
 
-    /** As {@link SilenceReporter#joinRing}. */
-    public void joinRing(Optional<String> rack) {
-        silence.joinRing(rack);
+    /** The owner configures the reporter before {@link #start}. */
+    public SilenceReporter silenceReporter() {
+        return silence;
     }
 
     private void silenceObserved(List<String> children) {
@@ -379,6 +383,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
             closed = true;
             stopCommits();
             watches.stop();
+            accusations.stop();
             listing.close();
             topicCache.close();
             election.cancel();
@@ -408,6 +413,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
 
     private void begin(ZkHandle handle) {
         watches.watch(handle);
+        accusations.watch(handle);
         report(new StoreEvent.SessionStarted());
     }
 
@@ -417,6 +423,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         // again.
         if (started) {
             watches.watch(handle);
+            accusations.reconnected(handle);
         }
         topicCache.reconnected();
         election.reconnected();

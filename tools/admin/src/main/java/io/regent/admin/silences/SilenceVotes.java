@@ -1,4 +1,4 @@
-package io.regent.controller.detect.history;
+package io.regent.admin.silences;
 
 import io.regent.controller.port.SilenceReports;
 import io.regent.metadata.SilenceDay.Silence;

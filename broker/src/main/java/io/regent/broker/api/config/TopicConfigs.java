@@ -79,7 +79,7 @@ public record TopicConfigs(Supplier<LogManagerSettings> settings, Supplier<Compl
         topics.forEach((name, overrides) -> {
             if (TieredTopics.isTiered(overrides) && !overrides.containsKey(TopicConfig.CLEANUP_POLICY_CONFIG)) {
                 throw new InvalidRequestException(
-                        "The tiered topic " + name + " would be compacted, and lose the records that are only in"
+                        "Compaction would end the tiered storage of " + name + ", and lose the records that are only in"
                                 + " the remote store. First set cleanup.policy=delete on each tiered topic.");
             }
         });

@@ -38,7 +38,7 @@ public final class RegentConfigs {
     private static final String HEARTBEAT_TIMEOUT_MS_DOC =
             "How long a node that still accepts connections may leave heartbeats without a response before a "
                     + "single peer declares it dead, in milliseconds. This is meant for clusters with too few Regent nodes "
-                    + "to vote. "
+                    + "to vote. In a cluster of two nodes, any value above 0 also lets a node act alone on closed connections. "
                     + "With 0, the default, no peer decides alone: heartbeats are still sent, and a hung node is "
                     + "detected by regent.failure.silence.timeout.ms, or else when its ZooKeeper session expires.";
 

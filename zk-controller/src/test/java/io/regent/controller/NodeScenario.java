@@ -79,7 +79,7 @@ final class NodeScenario {
         boolean observes = words.contains("observer");
         NodeSettings settings =
                 new NodeSettings(NODE, candidacy, false, ControllerSettings.DEFAULTS, false, 0, false, observes);
-        membership = new Membership(settings, observes);
+        membership = new Membership(settings, false, observes);
         election = new Election(settings, membership.peers());
     }
 

@@ -223,6 +223,11 @@ public final class SocketPeerWatch implements PeerWatch {
         });
     }
 
+    @Override
+    public boolean decidesAlone() {
+        return timeouts.hangMs() > 0;
+    }
+
     /** A node that finds hangs by itself cannot rely on other witnesses. */
     @Override
     public void leaveToOthers(Set<Integer> nodeIds) {

@@ -94,8 +94,8 @@ public final class ControllerLoop {
         this.ports = observes ? new LoopPorts(given.store(), given.link(), PeerWatch.NONE, given.timers()) : given;
         this.metrics = metrics;
         this.wakeUp = wakeUp;
-        this.membership = new Membership(settings, false);
-        this.detecting = observes ? new Membership(settings, true) : membership;
+        this.membership = new Membership(settings, ports.peers().decidesAlone(), false);
+        this.detecting = observes ? new Membership(settings, detector.decidesAlone(), true) : membership;
         this.election = new Election(settings, membership.peers());
         this.clock = new TermClock(ports.timers(), metrics, history);
         this.terms = new TermRunner(settings, ports, membership.peers(), cores, clock, this::after);

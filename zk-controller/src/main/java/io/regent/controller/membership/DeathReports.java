@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  *   <li>The controller's own connection to the broker must have closed, because a dying process closes all of them.
  *   <li>Another node must then answer a roll call. A node that has lost its own way to its peers sees the same as if
  *       they had all died, so without an answer it accuses them in ZooKeeper. If any of them objects, or is unable to,
- *       their sessions decide.
+ *       their sessions decide. One of two nodes skips this check if it {@link PeerWatch#decidesAlone}.
  * </ol>
  */
 public final class DeathReports {
@@ -43,14 +43,16 @@ public final class DeathReports {
 
     private final Peers peers;
     private final RollCalls rollCalls;
+    private final boolean decidesAlone;
     private final Map<Integer, Pending> pending = new TreeMap<>();
 
     /** Answers confirm reports for {@link #RECONNECT_MS} from this time. A later one ends an isolation. */
     private long confirmsFromMs = Long.MIN_VALUE;
 
-    DeathReports(Peers peers, RollCalls rollCalls) {
+    DeathReports(Peers peers, RollCalls rollCalls, boolean decidesAlone) {
         this.peers = peers;
         this.rollCalls = rollCalls;
+        this.decidesAlone = decidesAlone;
     }
 
     void died(PeerWatch.Dead dead, Step step) {
@@ -73,7 +75,8 @@ public final class DeathReports {
         rollCalls.begin(step);
         // A hung peer's host has accepted a connection, which shows that this node's network works. An accusation
         // would not do, since a node whose disk or request handlers hang still objects.
-        if (dead.sign() == PeerWatch.Sign.MISSED_HEARTBEATS && peers.nodes().size() <= 2) {
+        if ((decidesAlone || dead.sign() == PeerWatch.Sign.MISSED_HEARTBEATS)
+                && peers.nodes().size() <= 2) {
             confirm(dead, /* isUnopposed= */ false, step);
         } else {
             pending.put(dead.brokerId(), new AwaitingAnswer(dead));

@@ -39,11 +39,11 @@ public final class Membership {
     private Replaceability replaceability = Replaceability.UNKNOWN;
 
     /** @param isObserver whether the verdicts are only recorded. The reports of other observers then count too */
-    public Membership(NodeSettings settings, boolean isObserver) {
+    public Membership(NodeSettings settings, boolean decidesAlone, boolean isObserver) {
         this.isObserver = isObserver;
         this.rollCalls = new RollCalls(settings.nodeId());
         this.peers = new Peers(settings.nodeId(), rollCalls, flapping);
-        this.deaths = new DeathReports(peers, rollCalls);
+        this.deaths = new DeathReports(peers, rollCalls, decidesAlone);
         this.silentNodes = new SilentNodes(settings, peers, rollCalls);
     }
 

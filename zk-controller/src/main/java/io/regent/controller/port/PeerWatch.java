@@ -129,6 +129,11 @@ public interface PeerWatch extends AutoCloseable {
         return false;
     }
 
+    /** Whether the operator allows this node to declare its only peer dead, which no third node can confirm. */
+    default boolean decidesAlone() {
+        return false;
+    }
+
     /** The state of this node's own connections to a peer. */
     enum ConnectionState {
         /**

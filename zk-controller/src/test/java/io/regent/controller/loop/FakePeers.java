@@ -15,7 +15,7 @@ final class FakePeers implements PeerWatch {
     final Map<Integer, ConnectionState> connectionStates = new HashMap<>();
     List<Integer> watched = List.of();
     boolean answersAtOnce = true;
-
+    boolean decidesAlone;
     long rollCall;
     private List<BrokerRegistration> registrations = List.of();
     private Consumer<Report> listener;
@@ -44,6 +44,11 @@ final class FakePeers implements PeerWatch {
     @Override
     public boolean reportsSilence() {
         return true;
+    }
+
+    @Override
+    public boolean decidesAlone() {
+        return decidesAlone;
     }
 
     @Override

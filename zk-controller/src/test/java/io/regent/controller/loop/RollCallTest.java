@@ -197,6 +197,19 @@ class RollCallTest extends PeerFixture {
     }
 
     @ParameterizedTest
+    @CsvSource({"2, false, false", "2, true, true", "3, true, false"})
+    void aNodeActsOnAKillAtOnceOnlyIfItHasOnePeerAndMayDecideAlone(int nodes, boolean decidesAlone, boolean acts) {
+        peers.decidesAlone = decidesAlone;
+        // The loop reads this setting when it is created.
+        start();
+        deliver(observed(IntStream.rangeClosed(1, nodes).toArray()), new StoreEvent.ElectionLost(OptionalInt.of(2)));
+
+        die(2);
+
+        assertThat(store.replacedControllers.contains(2)).isEqualTo(acts);
+    }
+
+    @ParameterizedTest
     @CsvSource({"2, true", "3, false"})
     void aNodeActsOnAHangWithoutAnAnswerOnlyIfItHasOnePeer(int nodes, boolean acts) {
         deliver(observed(IntStream.rangeClosed(1, nodes).toArray()), new StoreEvent.ElectionLost(OptionalInt.of(2)));

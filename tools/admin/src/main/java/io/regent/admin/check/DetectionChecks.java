@@ -151,7 +151,7 @@ final class DetectionChecks {
                         && !says(node, RegentConfigs.FAILURE_DETECTION_CONFIG, RegentConfigs.FAILURE_DETECTION_OBSERVE))
                 .toList();
         if (death == Death.KILLED) {
-            boolean lacksThirdNode = regentNodes.size() + kafkaBrokers.size() < 3;
+            boolean lacksThirdNode = regentNodes.size() + kafkaBrokers.size() < 3 && timeouts.hangMs() == 0;
             boolean objects = regentNodes.contains(id)
                     && !says(id, RegentConfigs.FAILURE_DETECTION_CONFIG, RegentConfigs.FAILURE_DETECTION_SESSION);
             if (watchers.isEmpty() || (lacksThirdNode && !objects)) {

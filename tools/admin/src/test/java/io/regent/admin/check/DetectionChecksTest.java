@@ -32,6 +32,15 @@ class DetectionChecksTest {
     }
 
     @Test
+    void oneOfTwoNodesThatMayDecideAloneNeedsNoAccusation() {
+        given.with("regent.failure.heartbeat.timeout.ms", "1000");
+
+        assertThat(finding("broker-killed", 1).message())
+                .contains("closed connections")
+                .doesNotContain("1.0.0");
+    }
+
+    @Test
     void oneOfTwoNodesWaitsForTheSessionOfTheOtherUnlessThatCanObject() {
         assertThat(finding("broker-killed", 1).message()).contains(SESSION);
 

@@ -278,7 +278,8 @@ public final class Drill {
                 context.observer().observeWithout(casualties.brokersIn(before)).orElse(before);
         FailureRules rules = new FailureRules(
                 DrillClients.settingsOf(cluster.clients(), casualties.victim().id()),
-                before.live().size(),
+                // A second kill needs a temporary cluster, whose last broker is never of an older release.
+                before.live().size() + (casualties.killedBefore().isPresent() ? 1 : 0),
                 context.workload().replicationFactor(),
                 context.workload().minInsyncReplicas());
         DrillRound round = new DrillRound(context, step, number, atFault, controller, casualties, rules);

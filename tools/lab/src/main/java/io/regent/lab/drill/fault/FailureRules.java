@@ -76,8 +76,12 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
         return config.containsKey(DETECTION);
     }
 
+    /**
+     * One of two brokers is sure to act only if it may decide alone, since no setting shows whether its peer can be
+     * accused.
+     */
     private boolean watchesConnections() {
-        return "connection".equals(config.get(DETECTION));
+        return "connection".equals(config.get(DETECTION)) && (brokers != 2 || number(HEARTBEAT) > 0);
     }
 
     private long number(String key) {
@@ -94,8 +98,7 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
 
     /** After the death of a process, while each disk sync of ZooKeeper takes this long. */
     Limit afterDeathWithSlowZooKeeper(long syncMs) {
-        // One of two brokers can confirm a death only through a ZooKeeper that responds promptly.
-        if (!watchesConnections() || brokers == 2) {
+        if (!watchesConnections()) {
             return new Limit(
                     Expectation.NO_LIMIT,
                     afterSession(false).rule() + ", and each write of the failover then waits for ZooKeeper's disks");

@@ -45,11 +45,13 @@ class FailureRulesTest {
     }
 
     @Test
-    void oneOfTwoBrokersNoticesADeathEarlyUnlessZooKeeperIsSlow() {
-        FailureRules rules = new FailureRules(regent(), 2);
+    void oneOfTwoBrokersWaitsForTheSessionOfTheOtherUnlessItMayDecideAlone() {
+        Map<String, String> alone = regent("regent.failure.heartbeat.timeout.ms", "1500");
 
-        assertThat(rules.afterDeath(true).waitMs()).isEqualTo(5_000);
-        assertThat(rules.afterDeathWithSlowZooKeeper(2_000).waitMs()).isEqualTo(Expectation.NO_LIMIT);
+        assertThat(new FailureRules(regent(), 2).afterDeath(true).waitMs()).isEqualTo(25_000);
+        assertThat(new FailureRules(alone, 2).afterDeath(true).waitMs()).isEqualTo(5_000);
+        assertThat(new FailureRules(alone, 2).afterDeathWithSlowZooKeeper(2_000).waitMs())
+                .isEqualTo(12_000);
     }
 
     @Test

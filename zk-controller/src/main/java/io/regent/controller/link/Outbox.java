@@ -40,8 +40,6 @@ final class Outbox {
 
     /** What to send next. */
     sealed interface Batch {
-        ClusterImage image();
-
         /** The batch in two parts; empty if it has at most one partition. */
         List<Batch> halves();
 

@@ -48,9 +48,9 @@ class AdminZnodesTest {
         TestNode.start(zk, 2);
         await().atMost(PATIENCE)
                 .until(() -> active.controller().status().image().brokers().size() == 2);
+        zk.create("/brokers/topics/orders", "{\"version\":1,\"partitions\":{\"0\":[1,2]}}");
         // The image shows a decision before ZooKeeper has stored it.
         await().atMost(PATIENCE).until(() -> state(ORDERS_0).hasLeader() && zk.exists(ORDERS_0_STATE));
-        await().atMost(PATIENCE).until(() -> state(ORDERS_0).hasLeader());
     }
 
     /** The state is written after the registrations, so neither broker counts as restarted. */

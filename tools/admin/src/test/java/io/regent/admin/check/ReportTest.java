@@ -63,7 +63,7 @@ class ReportTest {
         Set<String> codes = new TreeSet<>();
         for (String sources : List.of(
                 "src/main/java/io/regent/admin/check",
-                "../../zk-controller/src/main/java/io/regent/controller/election/fitness",
+                "../../zk-controller/src/main/java/io/regent/controller/election",
                 "../../broker/src/main/java/io/regent/broker/cluster/join",
                 "../../broker/src/main/java/io/regent/broker/cluster/TieredReplicaRule.java")) {
             try (Stream<Path> files = Files.walk(Path.of(sources))) {

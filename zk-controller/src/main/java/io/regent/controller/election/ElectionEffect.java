@@ -21,7 +21,7 @@ public sealed interface ElectionEffect {
 
     record Resign(Term term) implements ElectionEffect {}
 
-    /** The brokers are told of the new controller, and client requests wait. */
+    /** The brokers are notified of the new controller, and client requests wait. */
     record BeginTerm(Term term) implements ElectionEffect {}
 
     /** The core starts to decide. */

@@ -139,7 +139,7 @@ final class ActiveTerm {
         return image;
     }
 
-    /** Passes on the live brokers. Until the cluster is loaded, they are only told who the controller is. */
+    /** Passes on the live brokers. Until the cluster is loaded, they only learn who the controller is. */
     void observeBrokers() {
         if (loaded) {
             add(peers.observation());

@@ -132,7 +132,7 @@ public final class ControllerLoop {
         return response;
     }
 
-    /** Resigns, and never races again. The future completes when the store has been told. Any thread. */
+    /** Resigns, and never races again. The future completes when the store has been notified. Any thread. */
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         post(() -> {

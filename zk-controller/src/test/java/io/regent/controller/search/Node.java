@@ -31,7 +31,7 @@ public final class Node {
     Status status = Status.RUNNING;
     boolean isCut;
 
-    /** Whether the nodes beyond a cut take this node for dead. That follows from the setup. */
+    /** Whether the nodes beyond a cut declare this node dead. That follows from the setup. */
     boolean objectsLate;
 
     /** The one broker from which this node cannot fetch, or 0. */

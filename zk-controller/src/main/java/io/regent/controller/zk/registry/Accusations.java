@@ -89,7 +89,7 @@ public final class Accusations {
                 .ifPresent(handle -> Calls.then(
                         handle.set(alive.path(), alive.data(), alive.version()),
                         version -> LOG.warn(
-                                "Another node cannot reach this node and takes it for dead. This node has objected."),
+                                "Another node cannot reach this node and reports it as dead. This node has objected."),
                         failure -> Retry.schedule(session, own::readAgain)));
     }
 

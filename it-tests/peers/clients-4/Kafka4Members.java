@@ -88,7 +88,7 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
             if (topic.startsWith("^")) {
                 consumer.subscribe(new SubscriptionPattern(topic), this);
             } else {
-                consumer.subscribe(List.of(topic), this);
+                consumer.subscribe(List.of(topic.split(",")), this);
             }
             while (!stop.isDone()) {
                 ConsumerRecords<String, String> records =

@@ -43,7 +43,7 @@ def consume(stop, group, name, topic, *settings):
         "auto.offset.reset": "earliest",
         **dict(setting.split("=", 1) for setting in settings),
     })
-    consumer.subscribe([topic], on_assign=reporter("assigned"), on_revoke=reporter("revoked"), on_lost=reporter("revoked"))
+    consumer.subscribe(topic.split(","), on_assign=reporter("assigned"), on_revoke=reporter("revoked"), on_lost=reporter("revoked"))
     while not stop.is_set():
         record = consumer.poll(0.3)
         if record is None:

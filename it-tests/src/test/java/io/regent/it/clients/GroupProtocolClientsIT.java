@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -127,6 +128,58 @@ class GroupProtocolClientsIT {
 
     @Test
     @Order(1)
+    void classicStaticMembersOfJavaGetAnAddedTopic() throws Exception {
+        deployWithAddedTopic(java, "added-java");
+    }
+
+    @Test
+    @Order(1)
+    void classicStaticMembersOfLibrdkafkaGetAnAddedTopic() throws Exception {
+        deployWithAddedTopic(librdkafka(), "added-librdkafka");
+    }
+
+    /** The added topic is named like the group. */
+    private static void deployWithAddedTopic(MemberHost host, String group) throws Exception {
+        cluster.create(new NewTopic(group, 2, (short) 3));
+        startClassic(host, group, "a", "first", TOPIC);
+        host.awaitCommitted(group, written);
+        startClassic(host, group, "b", "second", TOPIC);
+        host.awaitOwning(group, 2, "a", "b");
+
+        host.stop(group, "a");
+        List<MemberHost.Event> revoked = host.revocations(group);
+        startClassic(host, group, "unchanged", "first", TOPIC);
+        host.awaitOwning(group, 2, "unchanged", "b");
+        assertThat(host.revocations(group)).isEqualTo(revoked);
+
+        host.stop(group, "b");
+        startClassic(host, group, "c", "second", TOPIC + "," + group);
+        host.await("a rebalance of " + group).until(() -> host.shares(group).equals(Map.of("unchanged", 2L, "c", 4L)));
+        host.stop(group, "unchanged");
+        startClassic(host, group, "d", "first", TOPIC + "," + group);
+        host.awaitOwning(group, 3, "c", "d");
+
+        producer.send(new ProducerRecord<>(group, "added")).get();
+        host.awaitCommitted(
+                group, Stream.concat(written.stream(), Stream.of("added")).toList());
+        host.stop(group, "c");
+        host.stop(group, "d");
+    }
+
+    /** The session is long, so that its expiry cannot cause a rebalance. */
+    private static void startClassic(MemberHost host, String group, String member, String instance, String topics) {
+        host.start(
+                group,
+                member,
+                topics,
+                "group.protocol=classic",
+                "group.instance.id=" + instance,
+                "heartbeat.interval.ms=300",
+                "session.timeout.ms=300000");
+    }
+
+    @Test
+    @Order(1)
     void runningGroupsAreUpgradedAndDowngraded() throws Exception {
         String cooperative = "partition.assignment.strategy=" + CooperativeStickyAssignor.class.getName();
         List<String> groups = List.of("mixed", "upgraded", "downgraded");
@@ -160,8 +213,7 @@ class GroupProtocolClientsIT {
     @Test
     @Order(1)
     void librdkafkaSubscribesByNameAndByRegularExpression() throws Exception {
-        librdkafka = MemberHost.ofLibrdkafka(cluster.bootstrap());
-        startFirst(librdkafka, "librdkafka", TOPIC);
+        startFirst(librdkafka(), "librdkafka", TOPIC);
         librdkafka.start("librdkafka", "b", "^e.ents");
 
         librdkafka.awaitOwning("librdkafka", 2, "a", "b");
@@ -221,6 +273,14 @@ class GroupProtocolClientsIT {
             IntStream.rangeClosed(1, 3).forEach(cluster::kill);
             cluster.restore();
         });
+    }
+
+    /** Starts the process at its first use, so that the other tests run without librdkafka. */
+    private static MemberHost librdkafka() throws IOException {
+        if (librdkafka == null) {
+            librdkafka = MemberHost.ofLibrdkafka(cluster.bootstrap());
+        }
+        return librdkafka;
     }
 
     private static void killCoordinator() throws Exception {

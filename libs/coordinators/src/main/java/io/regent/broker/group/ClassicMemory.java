@@ -12,7 +12,6 @@ import io.regent.kafka4.coordinator.group.GroupMetadataManager;
 import io.regent.kafka4.coordinator.group.classic.ClassicGroup;
 import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
 import io.regent.kafka4.coordinator.group.generated.OffsetCommitValue;
-import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -54,7 +53,7 @@ final class ClassicMemory {
     ClassicMemory(StateBudget budget, GroupCoordinatorShard shard, GroupTimers timers, OpenTransactions transactions) {
         this.budget = budget;
         this.shard = shard;
-        this.groups = groupsOf(shard);
+        this.groups = ShardInternals.groupsOf(shard);
         this.timers = timers;
         this.transactions = transactions;
     }
@@ -64,17 +63,6 @@ final class ClassicMemory {
                 "classic groups and committed offsets",
                 "Delete unused groups with 'regent group delete', or raise the heap or " + StateBudget.MAX_BYTES + ".",
                 configuredBytes);
-    }
-
-    /** The shard's own methods show neither pending members, nor subscriptions during a rebalance. */
-    private static GroupMetadataManager groupsOf(GroupCoordinatorShard shard) {
-        try {
-            Field field = GroupCoordinatorShard.class.getDeclaredField("groupMetadataManager");
-            field.setAccessible(true);
-            return (GroupMetadataManager) field.get(shard);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("The bundled state machine of groups has changed", e);
-        }
     }
 
     /** Must be called before a request that would create the group. Throws an error that clients retry. */

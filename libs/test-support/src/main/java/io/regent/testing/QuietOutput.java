@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Prints one line for each test class, and what the class has printed only if one of its tests failed. All that it
+ * Prints one line for each test class and for each failed test, and what the class has printed only if one of its tests failed. All that it
  * printed is kept in a file in any case.
  *
  * <p>Works where {@value #DIRECTORY} names the directory for those files, as it does in a build by Maven. Elsewhere, as
@@ -49,12 +50,12 @@ public final class QuietOutput implements TestExecutionListener {
     private PrintStream out;
     private PrintStream err;
     private Path file;
-    private String name;
+    private String name = "";
     private long startNanos;
     private ProcessorTime startTime;
     private int run;
     private int skipped;
-    private int failed;
+    private final List<String> failures = new ArrayList<>();
     private final Set<String> skipReasons = new TreeSet<>();
 
     private static Optional<Path> pathIn(String property) {
@@ -72,7 +73,7 @@ public final class QuietOutput implements TestExecutionListener {
         startTime = ProcessorTime.now();
         run = 0;
         skipped = 0;
-        failed = 0;
+        failures.clear();
         skipReasons.clear();
         current = test;
         name = source.getClassName();
@@ -106,7 +107,7 @@ public final class QuietOutput implements TestExecutionListener {
             run++;
         }
         if (result.getStatus() == Status.FAILED) {
-            failed++;
+            failures.add(nameOf(test) + result.getThrowable().map(thrown -> FailureLine.of(name, thrown)).orElse(""));
             // Into what is kept, among what the test printed.
             System.out.println(test.getDisplayName() + " failed:");
             result.getThrowable().ifPresent(thrown -> thrown.printStackTrace(System.out));
@@ -119,22 +120,28 @@ public final class QuietOutput implements TestExecutionListener {
         }
     }
 
+    /** The method without its parameters, and the number of the invocation if it has several. */
+    private static String nameOf(TestIdentifier test) {
+        return test.getLegacyReportingName().replaceAll("\\(.*\\)", "");
+    }
+
     private void finishClass() {
         PrintStream kept = System.out;
         System.setOut(out);
         System.setErr(err);
         current = null;
         kept.close();
-        if (run + skipped + failed == 0) {
+        if (run + skipped + failures.size() == 0) {
             return;
         }
         String times = times(ProcessorTime.now().since(startTime), Duration.ofNanos(System.nanoTime() - startNanos));
         // In one piece: printf writes field by field, and a server that is still stopping would log in between.
         System.out.print(String.format(
                 "%s %s %4d tests%s  %s%n",
-                failed > 0 ? "FAILED" : "ok    ", times, run, skipped > 0 ? ", " + skipped + " skipped" : "", name));
+                failures.isEmpty() ? "ok    " : "FAILED", times, run, skipped > 0 ? ", " + skipped + " skipped" : "", name));
         skipReasons.forEach(reason -> System.out.println("       skipped: " + reason));
-        if (failed > 0) {
+        failures.forEach(failure -> System.out.println("       failed test: " + failure));
+        if (!failures.isEmpty()) {
             printKept();
         }
         pathIn(TIMES).ifPresent(list -> append(list, times + "  " + name));

@@ -101,7 +101,15 @@ public final class BrokerProbe implements CoordinatorClient.Connection, AutoClos
             return quorum().map(quorum -> new ActiveController(quorum.leaderId(), quorum.leaderEpoch()))
                     .orElse(ActiveController.NONE);
         }
-        MetadataResponse metadata = metadata(List.of());
+        return controllerIn(metadata(List.of()));
+    }
+
+    /** The same, but without a further request if this metadata of the broker names the active controller. */
+    public ActiveController controller(MetadataResponse metadata) throws IOException {
+        return isKRaft() ? controller() : controllerIn(metadata);
+    }
+
+    private static ActiveController controllerIn(MetadataResponse metadata) {
         return metadata.controller() == null
                 ? ActiveController.NONE
                 : new ActiveController(metadata.controller().id(), ActiveController.UNKNOWN_EPOCH);

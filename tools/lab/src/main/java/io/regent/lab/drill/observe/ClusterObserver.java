@@ -100,7 +100,7 @@ public final class ClusterObserver implements AutoCloseable {
             current = endpoint;
         }
         MetadataResponse metadata = probe.metadata(List.of(topic));
-        ActiveController controller = quorum.knowsVoters() ? quorum.leader(mayBeAsked) : probe.controller();
+        ActiveController controller = quorum.knowsVoters() ? quorum.leader(mayBeAsked) : probe.controller(metadata);
         Map<Integer, BrokerAddress> live = new HashMap<>();
         for (Node node : metadata.brokers()) {
             BrokerAddress known = new BrokerAddress(node.id(), node.host(), node.port());

@@ -34,7 +34,8 @@ final class FailureLine {
     }
 
     private static String describe(Throwable thrown) {
-        String message = Objects.requireNonNullElse(thrown.getMessage(), "").strip().replaceAll("\\s+", " ");
+        String message =
+                Objects.requireNonNullElse(thrown.getMessage(), "").strip().replaceAll("\\s+", " ");
         return thrown.getClass().getSimpleName() + (message.isEmpty() ? "" : ": " + shorten(message));
     }
 

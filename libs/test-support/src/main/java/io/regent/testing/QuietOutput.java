@@ -24,8 +24,8 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Prints one line for each test class and for each failed test, and what the class has printed only if one of its tests failed. All that it
- * printed is kept in a file in any case.
+ * Prints one line for each test class and for each failed test, and what the class has printed only if one of its tests
+ * failed. All that it printed is kept in a file in any case.
  *
  * <p>Works where {@value #DIRECTORY} names the directory for those files, as it does in a build by Maven. Elsewhere, as
  * in an IDE or under {@code bin/test}, everything is printed as it comes.
@@ -107,7 +107,10 @@ public final class QuietOutput implements TestExecutionListener {
             run++;
         }
         if (result.getStatus() == Status.FAILED) {
-            failures.add(nameOf(test) + result.getThrowable().map(thrown -> FailureLine.of(name, thrown)).orElse(""));
+            failures.add(nameOf(test)
+                    + result.getThrowable()
+                            .map(thrown -> FailureLine.of(name, thrown))
+                            .orElse(""));
             // Into what is kept, among what the test printed.
             System.out.println(test.getDisplayName() + " failed:");
             result.getThrowable().ifPresent(thrown -> thrown.printStackTrace(System.out));
@@ -138,7 +141,11 @@ public final class QuietOutput implements TestExecutionListener {
         // In one piece: printf writes field by field, and a server that is still stopping would log in between.
         System.out.print(String.format(
                 "%s %s %4d tests%s  %s%n",
-                failures.isEmpty() ? "ok    " : "FAILED", times, run, skipped > 0 ? ", " + skipped + " skipped" : "", name));
+                failures.isEmpty() ? "ok    " : "FAILED",
+                times,
+                run,
+                skipped > 0 ? ", " + skipped + " skipped" : "",
+                name));
         skipReasons.forEach(reason -> System.out.println("       skipped: " + reason));
         failures.forEach(failure -> System.out.println("       failed test: " + failure));
         if (!failures.isEmpty()) {

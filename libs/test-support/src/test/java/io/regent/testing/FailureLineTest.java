@@ -18,7 +18,8 @@ class FailureLineTest {
 
     @Test
     void doesNotRepeatACauseThatTheMessageHas() {
-        assertThat(FailureLine.of(TEST_CLASS, new ExecutionException(new IOException("full")))).containsOnlyOnce("full");
+        assertThat(FailureLine.of(TEST_CLASS, new ExecutionException(new IOException("full"))))
+                .containsOnlyOnce("full");
     }
 
     @Test

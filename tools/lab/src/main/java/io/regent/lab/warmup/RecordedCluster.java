@@ -140,6 +140,7 @@ final class RecordedCluster implements ClusterUnderTest {
     @Override
     public String restart(BrokerAddress victim) {
         if (victim.id() == OTHER.brokerId()) {
+            cluster.awaitEnd(OTHER, START_TIMEOUT_MS);
             cleanUp.before(() -> cluster.start(OTHER));
         } else {
             startRecorded();

@@ -28,10 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
@@ -55,6 +53,8 @@ public final class LocalCluster {
     private static final int HANDSHAKE_MS = 15_000;
 
     private static final int PROBE_TIMEOUT_MS = 2_000;
+
+    private static final long END_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     static final int PAGE_PORT = 10_000;
     private static final int MAX_PORT = 65_535;
@@ -326,23 +326,15 @@ public final class LocalCluster {
     }
 
     private boolean awaitEnd(List<NodeName> nodes, long timeoutMs) {
-        CompletableFuture<?>[] ends = nodes.stream()
-                .flatMap(node -> state.processOf(node).stream())
-                .filter(process -> ProcessTable.stateOf(process).alive())
-                .flatMap(process -> ProcessTable.find(process).stream())
-                .map(ProcessHandle::onExit)
-                .toArray(CompletableFuture<?>[]::new);
-        try {
-            CompletableFuture.allOf(ends).get(timeoutMs, TimeUnit.MILLISECONDS);
-            return true;
-        } catch (TimeoutException e) {
-            return nodes.stream().noneMatch(node -> stateOf(node).alive());
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("unexpected error while waiting for a process to exit", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
+        // ProcessHandle.onExit would also wait for a zombie, which stays in a container without an init process.
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        while (nodes.stream().anyMatch(node -> stateOf(node).alive())) {
+            if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+            LockSupport.parkNanos(END_POLL_NANOS);
         }
+        return true;
     }
 
     /** Stops all nodes: first the brokers, with a controlled shutdown. Nodes that do not end in time are killed. */

@@ -19,6 +19,9 @@ public final class ProcessTable {
 
     private static final Path PROC = Path.of("/proc");
 
+    /** The position of {@code num_threads} in /proc/PID/stat, among the fields after the command. */
+    private static final int THREADS_FIELD = 17;
+
     private ProcessTable() {}
 
     /** The process's current state. */
@@ -70,8 +73,13 @@ public final class ProcessTable {
     private static char stateInProc(long pid) throws IOException {
         String stat = Files.readString(PROC.resolve(Long.toString(pid)).resolve("stat"), StandardCharsets.ISO_8859_1);
         // "pid (command) state ...", and a command may itself hold parentheses and spaces.
-        int state = stat.lastIndexOf(')') + 2;
-        return state < stat.length() ? stat.charAt(state) : 'X';
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
+        if (fields.length <= THREADS_FIELD) {
+            return 'X';
+        }
+        // The state is that of the first thread, but only the end of the last one releases ports and file locks.
+        char state = fields[0].charAt(0);
+        return state == 'Z' && Integer.parseInt(fields[THREADS_FIELD]) > 1 ? 'R' : state;
     }
 
     private static char stateFromPs(long pid) throws IOException {

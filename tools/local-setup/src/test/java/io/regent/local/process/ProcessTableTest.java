@@ -3,11 +3,16 @@ package io.regent.local.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.testing.Programs;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class ProcessTableTest {
     private Process sleeper;
@@ -53,6 +58,29 @@ class ProcessTableTest {
         assertThat(ProcessTable.stateOfLetter('Z')).isEqualTo(ProcessState.GONE);
         assertThat(ProcessTable.stateOfLetter('t')).isEqualTo(ProcessState.PAUSED);
         assertThat(ProcessTable.stateOfLetter('S')).isEqualTo(ProcessState.RUNNING);
+    }
+
+    /** A killed JVM is in this state for a moment, in which it still holds its ports and file locks. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aProcessRunsUntilItsLastThreadHasEnded() throws IOException {
+        String program = """
+                import ctypes, sys, threading
+                threading.Thread(target=sys.stdin.read).start()
+                ctypes.CDLL(None).pthread_exit(None)
+                """;
+        Process python = new ProcessBuilder(Programs.find("python3").getPath(), "-c", program).start();
+        try {
+            process = NodeProcess.of(python.toHandle());
+            Path stat = Path.of("/proc", Long.toString(python.pid()), "stat");
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> Files.readString(stat).contains(") Z "));
+
+            assertThat(ProcessTable.stateOf(process)).isEqualTo(ProcessState.RUNNING);
+        } finally {
+            python.destroyForcibly();
+        }
+        awaitCondition(ProcessState.GONE);
     }
 
     private void awaitCondition(ProcessState expected) {

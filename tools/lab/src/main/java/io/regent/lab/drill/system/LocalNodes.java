@@ -14,6 +14,7 @@ import io.regent.local.process.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,6 +45,7 @@ final class LocalNodes implements OwnNodes {
     private final Optional<SlowDisks> slowDisks;
     private final CleanUp cleanUp;
     private final LocalEnsemble ensemble;
+    private final List<NodeName> killedServers = new ArrayList<>();
 
     /**
      * @param network the cluster's connections, if they can be cut
@@ -242,6 +244,7 @@ final class LocalNodes implements OwnNodes {
     public String killZooKeeper(List<Integer> servers) {
         List<NodeName> victims = servers.stream().map(NodeName::zooKeeper).toList();
         victims.forEach(server -> cluster.signal(server, Signal.KILL));
+        killedServers.addAll(victims);
         return names(victims) + " (kill -9)";
     }
 
@@ -251,6 +254,8 @@ final class LocalNodes implements OwnNodes {
 
     @Override
     public String startZooKeeper() {
+        killedServers.forEach(server -> cluster.awaitEnd(server, END_TIMEOUT_MS));
+        killedServers.clear();
         List<NodeName> killed = cluster.state().zooKeepers().stream()
                 .filter(server -> !cluster.stateOf(server).alive())
                 .toList();

@@ -132,7 +132,7 @@ class ContainerIT {
                     .matches(result -> result.exitCode() == 1)
                     .extracting(PeerProcess.Result::output)
                     .asString()
-                    .contains("Live brokers: 1.", "knows 1 live brokers, not 2");
+                    .contains("Live brokers: 1.", "knows 1 live broker, not 2");
             assertThat(container
                             .shell("kafka-topics --delete --topic a" + bootstrap)
                             .succeeded())

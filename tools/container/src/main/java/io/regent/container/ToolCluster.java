@@ -1,5 +1,6 @@
 package io.regent.container;
 
+import io.regent.admin.common.Units;
 import com.google.common.base.Stopwatch;
 import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -77,7 +78,7 @@ record ToolCluster(Optional<String> brokers, Optional<String> zooKeeper, Optiona
                     return new Reached(address.toString(), metadata, configFile);
                 }
                 problem = "the broker at " + address + " knows "
-                        + metadata.brokers().size() + " live brokers, not " + brokerCount;
+                        + Units.count(metadata.brokers().size(), "live broker") + ", not " + brokerCount;
             } catch (IOException e) {
                 problem = "cannot reach a broker at " + address + ": "
                         + (e instanceof UnknownHostException ? "unknown host" : e.getMessage());

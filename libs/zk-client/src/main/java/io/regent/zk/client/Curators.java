@@ -22,7 +22,7 @@ public final class Curators {
      *
      * @param timeoutMs limit for connecting, and for each synchronous call afterwards
      * @throws TimeoutException if no server accepts the session in time
-     * @throws ZkRefusedException if the TLS handshake or the login fails
+     * @throws ZkRefusedException if the TLS handshake or the login fails, or the cause of a timeout is known
      * @throws IOException if the client cannot be created, for example because the connect string is malformed
      */
     public static CuratorFramework connect(

@@ -1,5 +1,9 @@
 package io.regent.zk.client;
 
+import java.net.SocketTimeoutException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.util.stream.Collectors;
 import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -38,18 +42,25 @@ final class Refusals {
 
     private static final int PROBE_TIMEOUT_MS = 3_000;
 
+    /**
+     * Why one server gives this client no session.
+     *
+     * @param isOfTls whether TLS is set up wrongly. Any other fault may end by itself, as when ZooKeeper starts late.
+     */
+    record Fault(String text, boolean isOfTls) {}
+
     private Refusals() {}
 
     /**
-     * Waits for a client's first session. Fails early if the TLS handshake fails with every server. Blocks.
+     * Waits for a client's first session. Fails early if the TLS handshake fails with every server. Logs one warning if every server has some fault. Blocks.
      *
      * @param first completes with the first session, and fails if the login fails
-     * @throws ZkRefusedException if the login or a TLS handshake has failed, and there is no session
+     * @throws ZkRefusedException if there is no session, and the cause is known
      */
     static <T> T await(CompletableFuture<T> first, String connect, ZkSecurity security, long timeoutMs)
             throws ZkRefusedException, TimeoutException, InterruptedException {
         AtomicReference<String> fault = new AtomicReference<>();
-        examineLater(first, connect, security, fault);
+        examineLater(first, connect, security, fault, false);
         try {
             return first.get(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
@@ -71,17 +82,24 @@ final class Refusals {
      * thread.
      */
     private static void examineLater(
-            CompletableFuture<?> first, String connect, ZkSecurity security, AtomicReference<String> fault) {
+            CompletableFuture<?> first, String connect, ZkSecurity security, AtomicReference<String> fault, boolean hasWarned) {
         Runnable examine = () -> {
             List<InetSocketAddress> servers = new ConnectStringParser(connect).getServerAddresses();
-            List<String> faults = servers.stream()
-                    .flatMap(server -> ofHandshake(server, security).stream())
-                    .toList();
-            fault.set(faults.isEmpty() ? null : faults.getFirst());
-            if (faults.size() == servers.size()) {
-                first.completeExceptionally(new ZkRefusedException(faults.getFirst()));
+            List<Fault> faults = servers.stream().flatMap(server -> examine(server, security).stream()).toList();
+            List<String> ofTls = faults.stream().filter(Fault::isOfTls).map(Fault::text).toList();
+            // A server that is down explains nothing while another one serves.
+            boolean allFail = faults.size() == servers.size();
+            if (ofTls.isEmpty()) {
+                fault.set(allFail ? summary(faults) : null);
+            } else {
+                fault.set(ofTls.getFirst());
             }
-            examineLater(first, connect, security, fault);
+            if (ofTls.size() == servers.size()) {
+                first.completeExceptionally(new ZkRefusedException(ofTls.getFirst()));
+            } else if (allFail && !hasWarned && !first.isDone()) {
+                LOG.warn("Still trying to connect to ZooKeeper: {}", fault.get());
+            }
+            examineLater(first, connect, security, fault, hasWarned || allFail);
         };
         CompletableFuture.delayedExecutor(EXAMINE_AFTER_MS, TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(() -> {
@@ -89,6 +107,11 @@ final class Refusals {
                         Thread.ofPlatform().daemon().name("zookeeper-examine").start(examine);
                     }
                 });
+    }
+
+    private static String summary(List<Fault> faults) {
+        return faults.stream().map(Fault::text).collect(Collectors.joining("; ")) + ". Is ZooKeeper running at "
+                + (faults.size() == 1 ? "this address?" : "these addresses?");
     }
 
     /** Over TLS, a client may report a rejected login only as a lost connection, since the server closes it at once. */
@@ -104,38 +127,55 @@ final class Refusals {
                 .name("zookeeper-examine")
                 .start(() -> new ConnectStringParser(settings.connect())
                         .getServerAddresses()
-                        .forEach(server -> ofHandshake(server, settings.security())
+                        .forEach(server -> examine(server, settings.security()).filter(Fault::isOfTls).map(Fault::text)
                                 .ifPresent(fault -> LOG.error("Cannot connect: {}", fault))));
     }
 
-    /**
-     * Describes the TLS problem between this client and this server; empty if there is none, or if the server cannot be
-     * reached. Blocks.
-     */
-    private static Optional<String> ofHandshake(InetSocketAddress server, ZkSecurity security) {
-        String name = "ZooKeeper at " + server.getHostString() + ":" + server.getPort();
+    /** Returns a server's fault; empty if the server works, or is only silent. Blocks. */
+    static Optional<Fault> examine(InetSocketAddress server, ZkSecurity security) {
+        String address = server.getHostString() + ":" + server.getPort();
+        String name = "ZooKeeper at " + address;
+        Optional<Fault> foreign = temporary(address + " accepts connections, but does not respond as ZooKeeper does");
         try {
-            if (isText(ServerStatus.read(server.getHostString(), server.getPort(), security, PROBE_TIMEOUT_MS))) {
-                return Optional.empty();
+            String response = ServerStatus.read(server.getHostString(), server.getPort(), security, PROBE_TIMEOUT_MS);
+            if (response.contains("not currently serving")) {
+                return temporary(name + " is starting, or has no quorum");
             }
-        } catch (ConnectException e) {
-            return Optional.empty();
+            if (isText(response)) {
+                // A server that does not allow the command repeats its name.
+                return response.matches("(?is).*(zookeeper|srvr).*") ? Optional.empty() : foreign;
+            }
+        } catch (UnknownHostException e) {
+            return temporary("the host name of " + address + " cannot be resolved");
+        } catch (ConnectException | NoRouteToHostException e) {
+            return temporary("cannot reach " + address + " (" + e.getMessage() + ")");
         } catch (IOException e) {
             if (isDecision(e)) {
-                return Optional.of("the TLS handshake with " + name + " failed: " + e.getMessage() + ". " + remedy(e)
-                        + security.keyFault().map(fault -> ". " + fault).orElse(""));
+                return Optional.of(new Fault("the TLS handshake with " + name + " failed: " + e.getMessage() + ". " + remedy(e)
+                        + security.keyFault().map(fault -> ". " + fault).orElse(""), true));
             }
+            return ofProtocol(server, name, security).or(() -> e instanceof SocketTimeoutException
+                    ? Optional.empty()
+                    : temporary("the connection to " + address + " failed (" + e.getMessage() + ")"));
         }
-        // A server that expects the other protocol closes the connection, or waits for more bytes.
+        return ofProtocol(server, name, security).or(() -> foreign);
+    }
+
+    private static Optional<Fault> temporary(String text) {
+        return Optional.of(new Fault(text, false));
+    }
+
+    /** Tries the other protocol. A server that expects it closes the connection, or waits for more bytes. */
+    private static Optional<Fault> ofProtocol(InetSocketAddress server, String name, ZkSecurity security) {
         if (security.hasTls()) {
             return speaksPlaintext(server)
-                    ? Optional.of(name + " does not use TLS on this port, but " + ZkTls.ENABLE
-                            + " is true. Connect to its secureClientPort")
+                    ? Optional.of(new Fault(name + " does not use TLS on this port, but " + ZkTls.ENABLE
+                            + " is true. Connect to its secureClientPort", true))
                     : Optional.empty();
         }
         return speaksTls(server)
-                ? Optional.of(name + " expects TLS on this port. Set " + ZkTls.ENABLE
-                        + "=true and zookeeper.ssl.truststore.location")
+                ? Optional.of(new Fault(name + " expects TLS on this port. Set " + ZkTls.ENABLE
+                        + "=true and zookeeper.ssl.truststore.location", true))
                 : Optional.empty();
     }
 

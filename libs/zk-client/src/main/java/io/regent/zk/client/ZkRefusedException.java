@@ -3,7 +3,7 @@ package io.regent.zk.client;
 import java.io.IOException;
 
 /**
- * ZooKeeper is running, but the TLS handshake or the login has failed. The message names the cause and the keys to
+ * There is no session for a known cause: no server runs, or the TLS handshake or the login has failed. The message names the cause and what to
  * check.
  */
 public final class ZkRefusedException extends IOException {

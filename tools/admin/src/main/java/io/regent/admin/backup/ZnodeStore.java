@@ -1,5 +1,6 @@
 package io.regent.admin.backup;
 
+import io.regent.admin.common.Units;
 import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import io.regent.admin.common.CommandFailure;
@@ -95,7 +96,7 @@ public final class ZnodeStore implements AutoCloseable {
                 }
             }
             if (done > WINDOW) {
-                progress.update(done + " znodes read");
+                progress.update(Units.count(done, "znode") + " read");
             }
         }
         foreign.remove("/zookeeper");
@@ -248,7 +249,7 @@ public final class ZnodeStore implements AutoCloseable {
                     OVERHEAD_BYTES + settings.chroot().length() + op.getPath().length() + contentBytes;
             if (ops.size() == WriteLimits.MAX_COMMIT_WRITES || bytes + size > WriteLimits.MAX_COMMIT_BYTES) {
                 flush();
-                progress.update(written + " znodes written");
+                progress.update(Units.count(written, "znode") + " written");
             }
             ops.add(op);
             bytes += size;

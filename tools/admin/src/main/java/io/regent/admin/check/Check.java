@@ -1,5 +1,6 @@
 package io.regent.admin.check;
 
+import io.regent.admin.common.Units;
 import com.google.common.collect.Maps;
 import io.regent.admin.connect.Reads;
 import io.regent.broker.BrokerConfig;
@@ -304,7 +305,7 @@ public final class Check {
     }
 
     private Map<Integer, BrokerSurvey> survey(List<BrokerRegistration> brokers, ListenerName listener) {
-        progress.accept("Asking " + brokers.size() + " brokers on listener " + listener.value());
+        progress.accept("Asking " + Units.count(brokers.size(), "broker") + " on listener " + listener.value());
         Map<Integer, BrokerSurvey> surveys = new TreeMap<>();
         askBrokers(listener, (connector, transport) -> {
             brokers.stream().map(transport::survey).toList().stream()
@@ -363,8 +364,8 @@ public final class Check {
         progress.accept("Loading the cluster");
         try {
             StoreEvent.Loaded loaded = reads.await(reader.load(term), zooKeeper, progress);
-            progress.accept("Loaded " + loaded.image().topics().size() + " topics with "
-                    + loaded.image().partitionCount() + " partitions");
+            progress.accept("Loaded " + Units.count(loaded.image().topics().size(), "topic") + " with "
+                    + Units.count(loaded.image().partitionCount(), "partition"));
             return Optional.of(loaded);
         } catch (StartupException e) {
             readFailed(e, OF_IMAGE);

@@ -45,7 +45,7 @@ public final class Findings {
     /** A message from elsewhere, on one line and with a full stop. */
     static String sentence(String message) {
         String line = String.valueOf(message).strip().replaceAll("\\s*\\R\\s*", "; ");
-        return line.endsWith(".") ? line : line + ".";
+        return line.endsWith(".") || line.endsWith("?") ? line : line + ".";
     }
 
     /** The first names, and how many more there are. */

@@ -46,7 +46,7 @@ final class MappingChecks {
                 isTight ? Level.WARNING : Level.INFO,
                 "vm.max_map_count is " + limit + ", which allows fewer than " + room
                         + " segments; the log directories hold " + segments + ".",
-                isTight || limit < RECOMMENDED
+                isTight
                         ? "Set vm.max_map_count=" + Math.max(RECOMMENDED, 4 * PER_SEGMENT * segments)
                                 + " in /etc/sysctl.d."
                         : "");

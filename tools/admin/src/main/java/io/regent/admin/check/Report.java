@@ -34,7 +34,7 @@ public record Report(List<Finding> findings) {
     /** @param verdict the end of the last line */
     public List<String> lines(String verdict) {
         List<String> lines = new ArrayList<>();
-        for (Finding finding : findings) {
+        for (Finding finding : UnknownKeys.grouped(findings)) {
             lines.add("%-8s %s".formatted(finding.level(), finding.code())
                     + finding.key().map(key -> ", key " + key).orElse("")
                     + (finding.nodes().isEmpty() ? "" : ", nodes " + finding.nodes()));

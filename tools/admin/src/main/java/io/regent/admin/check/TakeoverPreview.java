@@ -1,5 +1,6 @@
 package io.regent.admin.check;
 
+import io.regent.admin.common.Units;
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.Reason;
@@ -56,9 +57,8 @@ final class TakeoverPreview {
                     "takeover-changes-nothing",
                     Level.INFO,
                     "A takeover would change nothing in the "
-                            + loaded.image().topics().size() + " topics and "
-                            + loaded.image().partitionCount()
-                            + " partitions; of Kafka's existing znodes it changes only /controller and /controller_epoch.",
+                            + Units.count(loaded.image().topics().size(), "topic") + " and "
+                            + Units.count(loaded.image().partitionCount(), "partition") + "; of Kafka's existing znodes it changes only /controller and /controller_epoch.",
                     ""));
         } else if (!kafkas.isEmpty()) {
             findings.add(

@@ -49,7 +49,8 @@ final class PlainConnection implements BrokerConnection {
         } catch (EOFException e) {
             throw hasResponded
                     ? e
-                    : new EOFException("the broker closed the connection; if its listener requires TLS or a login,"
+                    : new EOFException("the server closed the connection; check that this is a broker's port and not"
+ + " ZooKeeper's; if the listener requires TLS or a login,"
                             + " give the client's settings with --command-config");
         }
         if (size >>> Short.SIZE == TLS_ALERT) {

@@ -1,5 +1,6 @@
 package io.regent.admin.connect;
 
+import io.regent.admin.common.Units;
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.controller.core.decision.WriteLimits;
 import io.regent.zk.client.ReadOnlySession;
@@ -63,7 +64,7 @@ public final class Reads implements ReadOnlySession.Observer {
             long now = count.get();
             idleMs = now == before ? idleMs + PROGRESS_INTERVAL_MS : 0;
             before = now;
-            progress.accept("  " + now + " znodes read");
+            progress.accept("  " + Units.count(now, "znode") + " read");
             if (idleMs > settings.connectionTimeoutMs()) {
                 load.completeExceptionally(ZkUnreachableException.timedOut(settings));
             } else if (waitedMs > MAX_LOAD_TIME.toMillis()) {

@@ -120,7 +120,7 @@ final class SecureConnection implements BrokerConnection {
                         + ExceptionText.withCauses(ended.exception());
             case AUTHENTICATE ->
                 "the broker closed the connection during the handshake; check that its listener uses " + protocol
-                        + ", and see its log";
+                        + " and that the port is not ZooKeeper's, and see its log";
             default -> "the broker closed the connection";
         };
     }

@@ -119,8 +119,8 @@ public record PlanReport(
         PlanHead head = stored.head().orElseThrow();
         PlanStatus.Transfer transfer = status().transfer();
         return state(head) + ": " + Units.number(status().done()) + "/"
-                + Units.count(head.moveCount(), "move") + ", " + copied()
-                + (summary().isExecuted() ? ", " + Units.rate(transfer.bytesPerSecond()) : "")
+                + Units.count(head.moveCount(), "move") + copied().map(bytes -> ", " + bytes).orElse("")
+                + (summary().isExecuted() && copied().isPresent() ? ", " + Units.rate(transfer.bytesPerSecond()) : "")
                 + summary().secondsLeft().stream()
                         .mapToObj(left -> ", " + Units.duration(Duration.ofSeconds(left)) + " left")
                         .collect(Collectors.joining());
@@ -141,9 +141,13 @@ public record PlanReport(
                 .toList();
     }
 
-    private String copied() {
-        return Units.bytes(status().transfer().bytesDone()) + " of "
-                + Units.bytes(status().transfer().bytesTotal());
+    private Optional<String> copied() {
+        return copied(status().transfer().bytesDone(), status().transfer().bytesTotal());
+    }
+
+    /** Empty if the total is 0, as it also is until the controller has measured the logs. */
+    private static Optional<String> copied(long bytesDone, long bytesTotal) {
+        return bytesTotal == 0 ? Optional.empty() : Optional.of(Units.bytes(bytesDone) + " of " + Units.bytes(bytesTotal));
     }
 
     public List<String> lines() {
@@ -186,7 +190,7 @@ public record PlanReport(
         lines.add("Moves:     " + Units.number(status.done()) + " of " + Units.number(head.moveCount()) + " done, "
                 + Units.number(status.runningCount()) + " running, " + Units.number(status.pending(head))
                 + (hasEnded ? " not made, " : " waiting, ") + Units.number(status.skipped()) + " skipped");
-        lines.add("Copied:    " + copied());
+        copied().ifPresent(bytes -> lines.add("Copied:    " + bytes));
         if (!hasEnded) {
             lines.add("Rate:      "
                     + (summary().isExecuted() ? Units.rate(status.transfer().bytesPerSecond()) + " in all" : "unknown")
@@ -237,8 +241,8 @@ public record PlanReport(
 
     private static String running(PlanStatus.Running move) {
         return move.partition() + ": " + move.from() + " to " + move.to() + ", "
-                + (move.leader() == PartitionState.NO_LEADER ? "no leader" : "from broker " + move.leader()) + ", "
-                + Units.bytes(move.bytesDone()) + " of " + Units.bytes(move.bytesTotal())
+                + (move.leader() == PartitionState.NO_LEADER ? "no leader" : "from broker " + move.leader())
++ copied(move.bytesDone(), move.bytesTotal()).map(bytes -> ", " + bytes).orElse("")
                 + move.obstacle().map(why -> "; does not advance: " + why).orElse("");
     }
 

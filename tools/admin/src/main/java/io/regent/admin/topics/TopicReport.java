@@ -38,7 +38,7 @@ public record TopicReport(
     public List<String> lines(boolean allSettings) {
         String title = "Topic " + topic.name() + ": "
                 + Units.count(topic.partitionCount(), "partition") + ", replication factor "
-                + topic.replicationFactor();
+                + replicationFactor(topic);
         TextTable table = new TextTable("SETTING", "VALUE", "SOURCE");
         entries()
                 .filter(entry -> allSettings || ALWAYS_SHOWN.contains(entry.name()) || !entry.isDefault())
@@ -56,6 +56,13 @@ public record TopicReport(
                 List.of(title),
                 settings.isPresent() ? table.lines() : List.of("The settings are unknown."),
                 partitions.lines()));
+    }
+
+    /** The number of replicas, or a range such as "2 to 3" if the partitions differ. */
+    private static String replicationFactor(TopicMetadata topic) {
+        int fewest = topic.replicationFactor();
+        int most = topic.partitions().mapToInt(each -> each.replicas().size()).max().orElse(fewest);
+        return fewest == most ? Integer.toString(fewest) : fewest + " to " + most;
     }
 
     public Map<String, Object> document() {

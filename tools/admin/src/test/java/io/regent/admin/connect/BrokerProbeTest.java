@@ -53,7 +53,7 @@ class BrokerProbeTest {
             Thread.ofVirtual().start(() -> answer(server, ""));
             assertThatThrownBy(() -> BrokerProbe.connect("127.0.0.1", server.getLocalPort(), tls, LONG_MS))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("check that its listener uses SSL");
+                    .hasMessageContainingAll("check that its listener uses SSL", "ZooKeeper's");
         }
     }
 

@@ -212,7 +212,7 @@ final class UpCommand implements Runnable {
         if (!same) {
             throw new CommandFailure(
                     "a different cluster is running in " + running.files().directory()
-                            + " (" + state.brokerPorts().size() + " brokers at " + running.bootstrap()
+                            + " (" + Units.count(state.brokerPorts().size(), "broker") + " at " + running.bootstrap()
                             + "): stop it first, or choose another --dir");
         }
         return running.nodes().stream()

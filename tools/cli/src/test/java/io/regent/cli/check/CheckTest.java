@@ -99,7 +99,7 @@ class CheckTest {
                 .contains("INFO takeover-changes-nothing", "INFO zookeeper-version", "INFO host-loss")
                 .noneMatch(code -> code.startsWith("ERROR") || code.startsWith("UNKNOWN"));
         assertThat(result.exitCode()).isZero();
-        assertThat(result.err()).contains("Loaded 1 topics with 1 partitions");
+        assertThat(result.err()).contains("Loaded 1 topic with 1 partition");
         assertThat(cluster.run().out()).contains("would change nothing", "This node can join.");
     }
 
@@ -434,7 +434,7 @@ class CheckTest {
 
         Result result = cluster.runUnobserved("--json");
 
-        assertThat(result.err()).contains("Loaded 200 topics with 200000 partitions");
+        assertThat(result.err()).contains("Loaded 200 topics with 200,000 partitions");
         assertThat(result.codes()).contains("INFO takeover-changes-nothing");
     }
 
@@ -449,7 +449,7 @@ class CheckTest {
                         new ZkSettings(cluster.connect(), 1, 1, 1, ZkSecurity.NONE),
                         progress::add))
                 .hasMessageContaining("no response from ZooKeeper");
-        assertThat(progress).containsExactly("  1 znodes read");
+        assertThat(progress).containsExactly("  1 znode read");
     }
 
     @Test

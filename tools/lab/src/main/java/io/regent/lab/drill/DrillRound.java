@@ -1,5 +1,6 @@
 package io.regent.lab.drill;
 
+import io.regent.admin.common.Units;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.fault.DrainOutcome;
@@ -108,7 +109,7 @@ final class DrillRound implements Scene {
         return step.title(
                 number,
                 casualties.brokersText() + role + ", leader of " + interrupted.size() + " of "
-                        + context.workload().partitions() + " partitions" + casualties.serversText());
+                        + Units.count(context.workload().partitions(), "partition") + casualties.serversText());
     }
 
     /** The expected outcome, as a sentence. */

@@ -1,5 +1,6 @@
 package io.regent.lab.drill;
 
+import io.regent.admin.common.Units;
 import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Expectation.Controller;
@@ -134,7 +135,7 @@ final class RecoveryDetector {
             timeline.markOnce(
                     Stage.LEADERS_MOVED,
                     now,
-                    interrupted.size() + " partitions, according to broker "
+                    Units.count(interrupted.size(), "partition") + ", according to broker "
                             + metadata.source().id());
         }
     }

@@ -1,5 +1,6 @@
 package io.regent.controller.zk.registry;
 
+import java.util.stream.Collectors;
 import io.regent.controller.core.leadership.ElectionRules;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -11,7 +12,6 @@ import io.regent.metadata.znode.RegentNodeZnodes;
 import io.regent.zk.client.SessionThread;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.Znode;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -247,9 +247,19 @@ final class Succession {
     }
 
     private static Verdict taken(int id, Znode other, String sign) {
-        String data = other.data() == null ? "" : new String(other.data(), StandardCharsets.UTF_8);
-        return new Verdict.Taken("broker id " + id + " is taken by another live broker: " + sign
-                + ". Give each node its own broker.id and advertised.listeners. " + other.path() + " holds " + data);
+        return new Verdict.Taken("broker id " + id + " is taken by another live broker" + whereIs(id, other) + ": " + sign
+                + ". Give each node its own broker.id and advertised.listeners.");
+    }
+
+    /** Names the addresses in a registration, or else the znode: a tag has no addresses. */
+    private static String whereIs(int id, Znode other) {
+        try {
+            return BrokerZnode.decode(id, other.data(), -1).endpoints().stream()
+                    .map(Endpoint::connectionString)
+                    .collect(Collectors.joining(", ", " at ", ""));
+        } catch (BadZnodeException e) {
+            return ", which holds " + other.path();
+        }
     }
 
     private CompletableFuture<Verdict> afterSession(ZkHandle handle, BrokerRegistration self) {

@@ -1,5 +1,6 @@
 package io.regent.lab.drill.system;
 
+import io.regent.admin.common.Units;
 import io.regent.admin.common.CommandFailure;
 import io.regent.lab.node.KRaftLauncher;
 import io.regent.lab.node.KafkaJars;
@@ -74,7 +75,7 @@ public sealed interface DrilledSystem {
         public OwnCluster start(ClusterShape shape, Consumer<String> progress) {
             progress.accept(
                     "Starting " + (shape.zooKeepers() == 1 ? "ZooKeeper" : shape.zooKeepers() + " ZooKeeper servers")
-                            + " and " + shape.brokers() + " brokers of " + launcher.name());
+                            + " and " + Units.count(shape.brokers(), "broker") + " of " + launcher.name());
             return OwnCluster.start(launcher, shape);
         }
     }
@@ -86,7 +87,7 @@ public sealed interface DrilledSystem {
             if (shape.logDirs() > 1) {
                 throw new CommandFailure("a drill in KRaft mode supports only one log directory per broker");
             }
-            progress.accept("Starting " + shape.brokers() + " brokers of " + launcher.name()
+            progress.accept("Starting " + Units.count(shape.brokers(), "broker") + " of " + launcher.name()
                     + (shape.voters() == shape.brokers()
                             ? ", each also a controller"
                             : ", " + shape.voters() + " of them also controllers"));

@@ -85,8 +85,8 @@ class ZooKeeperTutorialIT {
                         "Healthy: 3 live brokers, controller " + second + ", 53 partitions",
                         "1 of 1 done",
                         "1 of 1 done",
-"replication factor 2 to 3");
-assertThat(output).doesNotContain(" 0 B of 0 B");
+                        "replication factor 2 to 3");
+        assertThat(output).doesNotContain(" 0 B of 0 B");
         assertThat(output).as("the leader and replicas of the moved partition").containsPattern("(?m)^0 +3 +3,2 ");
 
         // With unreplicated offsets, the group would still survive two kills of three by luck.

@@ -1,10 +1,10 @@
 package io.regent.container;
 
-import io.regent.admin.common.Units;
 import com.google.common.base.Stopwatch;
 import com.google.common.net.HostAndPort;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.connect.ZooKeeperView;

@@ -62,7 +62,7 @@ class ZooKeeperSessionTest {
             assertThatThrownBy(session::connect)
                     .isInstanceOf(ZkUnreachableException.class)
                     .hasMessageContaining("zookeeper.connect=" + connect)
-                    .hasMessageContaining("zookeeper.connection.timeout.ms");
+                    .hasMessageContainingAll("zookeeper.connection.timeout.ms", "not a broker's");
         }
     }
 

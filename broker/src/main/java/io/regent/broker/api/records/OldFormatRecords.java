@@ -20,8 +20,9 @@ import org.apache.kafka.common.utils.Crc32C;
  * One partition's records in a response to an old client, converted piece by piece while the client reads.
  *
  * <p>The size is announced before the records are converted. If they take more, they end with a partial message; if
- * they take less, a partial message pads them. The protocol requires clients to ignore both, but kafka-node 2.6 appears to read the padding as messages, from Kafka too. Kafka's {@code LazyDownConversionRecords} works
- * alike, but converts on the network thread and keeps the first batch of every partition in the heap.
+ * they take less, a partial message pads them. The protocol requires clients to ignore both, but kafka-node 2.6 appears
+ * to read the padding as messages, from Kafka too. Kafka's {@code LazyDownConversionRecords} works alike, but converts
+ * on the network thread and keeps the first batch of every partition in the heap.
  *
  * @param startPosition of the first batch in the segment's file
  * @param converters the threads that convert

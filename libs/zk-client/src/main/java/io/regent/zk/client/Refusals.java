@@ -1,13 +1,12 @@
 package io.regent.zk.client;
 
-import java.net.SocketTimeoutException;
-import java.net.NoRouteToHostException;
-import java.net.UnknownHostException;
-import java.util.stream.Collectors;
 import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 import javax.security.auth.login.LoginContext;
 import javax.security.auth.login.LoginException;
@@ -52,7 +52,8 @@ final class Refusals {
     private Refusals() {}
 
     /**
-     * Waits for a client's first session. Fails early if the TLS handshake fails with every server. Logs one warning if every server has some fault. Blocks.
+     * Waits for a client's first session. Fails early if the TLS handshake fails with every server. Logs one warning if
+     * every server has some fault. Blocks.
      *
      * @param first completes with the first session, and fails if the login fails
      * @throws ZkRefusedException if there is no session, and the cause is known
@@ -82,11 +83,18 @@ final class Refusals {
      * thread.
      */
     private static void examineLater(
-            CompletableFuture<?> first, String connect, ZkSecurity security, AtomicReference<String> fault, boolean hasWarned) {
+            CompletableFuture<?> first,
+            String connect,
+            ZkSecurity security,
+            AtomicReference<String> fault,
+            boolean hasWarned) {
         Runnable examine = () -> {
             List<InetSocketAddress> servers = new ConnectStringParser(connect).getServerAddresses();
-            List<Fault> faults = servers.stream().flatMap(server -> examine(server, security).stream()).toList();
-            List<String> ofTls = faults.stream().filter(Fault::isOfTls).map(Fault::text).toList();
+            List<Fault> faults = servers.stream()
+                    .flatMap(server -> examine(server, security).stream())
+                    .toList();
+            List<String> ofTls =
+                    faults.stream().filter(Fault::isOfTls).map(Fault::text).toList();
             // A server that is down explains nothing while another one serves.
             boolean allFail = faults.size() == servers.size();
             if (ofTls.isEmpty()) {
@@ -127,7 +135,9 @@ final class Refusals {
                 .name("zookeeper-examine")
                 .start(() -> new ConnectStringParser(settings.connect())
                         .getServerAddresses()
-                        .forEach(server -> examine(server, settings.security()).filter(Fault::isOfTls).map(Fault::text)
+                        .forEach(server -> examine(server, settings.security())
+                                .filter(Fault::isOfTls)
+                                .map(Fault::text)
                                 .ifPresent(fault -> LOG.error("Cannot connect: {}", fault))));
     }
 
@@ -151,12 +161,15 @@ final class Refusals {
             return temporary("cannot reach " + address + " (" + e.getMessage() + ")");
         } catch (IOException e) {
             if (isDecision(e)) {
-                return Optional.of(new Fault("the TLS handshake with " + name + " failed: " + e.getMessage() + ". " + remedy(e)
-                        + security.keyFault().map(fault -> ". " + fault).orElse(""), true));
+                return Optional.of(new Fault(
+                        "the TLS handshake with " + name + " failed: " + e.getMessage() + ". " + remedy(e)
+                                + security.keyFault().map(fault -> ". " + fault).orElse(""),
+                        true));
             }
-            return ofProtocol(server, name, security).or(() -> e instanceof SocketTimeoutException
-                    ? Optional.empty()
-                    : temporary("the connection to " + address + " failed (" + e.getMessage() + ")"));
+            return ofProtocol(server, name, security)
+                    .or(() -> e instanceof SocketTimeoutException
+                            ? Optional.empty()
+                            : temporary("the connection to " + address + " failed (" + e.getMessage() + ")"));
         }
         return ofProtocol(server, name, security).or(() -> foreign);
     }
@@ -169,13 +182,17 @@ final class Refusals {
     private static Optional<Fault> ofProtocol(InetSocketAddress server, String name, ZkSecurity security) {
         if (security.hasTls()) {
             return speaksPlaintext(server)
-                    ? Optional.of(new Fault(name + " does not use TLS on this port, but " + ZkTls.ENABLE
-                            + " is true. Connect to its secureClientPort", true))
+                    ? Optional.of(new Fault(
+                            name + " does not use TLS on this port, but " + ZkTls.ENABLE
+                                    + " is true. Connect to its secureClientPort",
+                            true))
                     : Optional.empty();
         }
         return speaksTls(server)
-                ? Optional.of(new Fault(name + " expects TLS on this port. Set " + ZkTls.ENABLE
-                        + "=true and zookeeper.ssl.truststore.location", true))
+                ? Optional.of(new Fault(
+                        name + " expects TLS on this port. Set " + ZkTls.ENABLE
+                                + "=true and zookeeper.ssl.truststore.location",
+                        true))
                 : Optional.empty();
     }
 

@@ -95,7 +95,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
                     : ZkUnreachableException.unusable(settings, ZkFailure.of(e));
         } catch (TimeoutException e) {
             close();
-            throw ZkUnreachableException.timedOut(settings);
+            throw ZkUnreachableException.neverResponded(settings);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             close();

@@ -3,9 +3,9 @@ package io.regent.zk.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.net.InetSocketAddress;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeoutException;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.test.TestingServer;
@@ -48,17 +48,19 @@ class CuratorsTest {
                 .hasCauseInstanceOf(NumberFormatException.class);
     }
 
-@Test
-void aStoppedServerHasAFaultThatMayEndAndARunningOneHasNone() throws Exception {
-try (TestingServer server = new TestingServer(TestPorts.next())) {
-InetSocketAddress address = new InetSocketAddress("127.0.0.1", server.getPort());
-Curators.connect(server.getConnectString(), TIMEOUT_MS, TIMEOUT_MS, ZkSecurity.NONE).close();
-assertThat(Refusals.examine(address, ZkSecurity.NONE)).isEmpty();
+    @Test
+    void aStoppedServerHasAFaultThatMayEndAndARunningOneHasNone() throws Exception {
+        try (TestingServer server = new TestingServer(TestPorts.next())) {
+            InetSocketAddress address = InetSocketAddress.createUnresolved("127.0.0.1", server.getPort());
+            Curators.connect(server.getConnectString(), TIMEOUT_MS, TIMEOUT_MS, ZkSecurity.NONE)
+                    .close();
+            assertThat(Refusals.examine(address, ZkSecurity.NONE)).isEmpty();
 
-server.stop();
+            server.stop();
 
-Refusals.Fault fault = Refusals.examine(address, ZkSecurity.NONE).orElseThrow();
-assertThat(fault.text()).contains("127.0.0.1:" + server.getPort(), "Connection refused");
-assertThat(fault.isOfTls()).isFalse();
-}}
+            Refusals.Fault fault = Refusals.examine(address, ZkSecurity.NONE).orElseThrow();
+            assertThat(fault.text()).contains("127.0.0.1:" + server.getPort(), "Connection refused");
+            assertThat(fault.isOfTls()).isFalse();
+        }
+    }
 }

@@ -1,9 +1,9 @@
 package io.regent.admin.backup;
 
-import io.regent.admin.common.Units;
 import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
 import io.regent.admin.connect.ZooKeeperView;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.ProgressLine;

@@ -1,7 +1,7 @@
 package io.regent.admin.check;
 
-import io.regent.admin.common.Units;
 import com.google.common.collect.Maps;
+import io.regent.admin.common.Units;
 import io.regent.admin.connect.Reads;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.RegentConfigs;

@@ -58,7 +58,8 @@ final class TakeoverPreview {
                     Level.INFO,
                     "A takeover would change nothing in the "
                             + Units.count(loaded.image().topics().size(), "topic") + " and "
-                            + Units.count(loaded.image().partitionCount(), "partition") + "; of Kafka's existing znodes it changes only /controller and /controller_epoch.",
+                            + Units.count(loaded.image().partitionCount(), "partition")
+                            + "; of Kafka's existing znodes it changes only /controller and /controller_epoch.",
                     ""));
         } else if (!kafkas.isEmpty()) {
             findings.add(

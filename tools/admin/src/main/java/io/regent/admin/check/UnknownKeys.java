@@ -22,7 +22,8 @@ final class UnknownKeys {
         for (Finding finding : findings) {
             Matcher warning = WARNING.matcher(finding.message());
             if (warning.matches()) {
-                byEffect.computeIfAbsent(warning.group(2), effect -> new LinkedHashMap<>()).put(warning.group(1), finding);
+                byEffect.computeIfAbsent(warning.group(2), effect -> new LinkedHashMap<>())
+                        .put(warning.group(1), finding);
             } else {
                 shown.add(finding);
             }
@@ -34,8 +35,13 @@ final class UnknownKeys {
 
     private static Finding joined(String effect, Map<String, Finding> byKey) {
         Finding first = byKey.values().iterator().next();
-        return byKey.size() == 1 ? first : Findings.of(first.code(), first.level(),
-                "Each of these " + byKey.size() + " keys is unknown and has " + effect + ": " + String.join(", ", byKey.keySet()) + ".",
-                "Correct or remove the settings.");
+        return byKey.size() == 1
+                ? first
+                : Findings.of(
+                        first.code(),
+                        first.level(),
+                        "Each of these " + byKey.size() + " keys is unknown and has " + effect + ": "
+                                + String.join(", ", byKey.keySet()) + ".",
+                        "Correct or remove the settings.");
     }
 }

@@ -50,7 +50,7 @@ final class PlainConnection implements BrokerConnection {
             throw hasResponded
                     ? e
                     : new EOFException("the server closed the connection; check that this is a broker's port and not"
- + " ZooKeeper's; if the listener requires TLS or a login,"
+                            + " ZooKeeper's; if the listener requires TLS or a login,"
                             + " give the client's settings with --command-config");
         }
         if (size >>> Short.SIZE == TLS_ALERT) {

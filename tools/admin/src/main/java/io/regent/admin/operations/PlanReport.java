@@ -119,7 +119,8 @@ public record PlanReport(
         PlanHead head = stored.head().orElseThrow();
         PlanStatus.Transfer transfer = status().transfer();
         return state(head) + ": " + Units.number(status().done()) + "/"
-                + Units.count(head.moveCount(), "move") + copied().map(bytes -> ", " + bytes).orElse("")
+                + Units.count(head.moveCount(), "move")
+                + copied().map(bytes -> ", " + bytes).orElse("")
                 + (summary().isExecuted() && copied().isPresent() ? ", " + Units.rate(transfer.bytesPerSecond()) : "")
                 + summary().secondsLeft().stream()
                         .mapToObj(left -> ", " + Units.duration(Duration.ofSeconds(left)) + " left")
@@ -147,7 +148,9 @@ public record PlanReport(
 
     /** Empty if the total is 0, as it also is until the controller has measured the logs. */
     private static Optional<String> copied(long bytesDone, long bytesTotal) {
-        return bytesTotal == 0 ? Optional.empty() : Optional.of(Units.bytes(bytesDone) + " of " + Units.bytes(bytesTotal));
+        return bytesTotal == 0
+                ? Optional.empty()
+                : Optional.of(Units.bytes(bytesDone) + " of " + Units.bytes(bytesTotal));
     }
 
     public List<String> lines() {
@@ -242,7 +245,9 @@ public record PlanReport(
     private static String running(PlanStatus.Running move) {
         return move.partition() + ": " + move.from() + " to " + move.to() + ", "
                 + (move.leader() == PartitionState.NO_LEADER ? "no leader" : "from broker " + move.leader())
-+ copied(move.bytesDone(), move.bytesTotal()).map(bytes -> ", " + bytes).orElse("")
+                + copied(move.bytesDone(), move.bytesTotal())
+                        .map(bytes -> ", " + bytes)
+                        .orElse("")
                 + move.obstacle().map(why -> "; does not advance: " + why).orElse("");
     }
 

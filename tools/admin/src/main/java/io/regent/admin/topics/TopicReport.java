@@ -61,7 +61,10 @@ public record TopicReport(
     /** The number of replicas, or a range such as "2 to 3" if the partitions differ. */
     private static String replicationFactor(TopicMetadata topic) {
         int fewest = topic.replicationFactor();
-        int most = topic.partitions().mapToInt(each -> each.replicas().size()).max().orElse(fewest);
+        int most = topic.partitions()
+                .mapToInt(each -> each.replicas().size())
+                .max()
+                .orElse(fewest);
         return fewest == most ? Integer.toString(fewest) : fewest + " to " + most;
     }
 

@@ -13,9 +13,9 @@ class MappingChecksTest {
         assertThat(MappingChecks.judge(65_530, 17_000).level()).isEqualTo(Level.WARNING);
     }
 
-@Test
-void aHigherLimitIsAdvisedOnlyWithTheWarning() {
-assertThat(MappingChecks.judge(65_530, 0).remedy()).isEmpty();
-assertThat(MappingChecks.judge(65_530, 17_000).remedy()).contains("vm.max_map_count=262144");
-}
+    @Test
+    void aHigherLimitIsAdvisedOnlyWithTheWarning() {
+        assertThat(MappingChecks.judge(65_530, 0).remedy()).isEmpty();
+        assertThat(MappingChecks.judge(65_530, 17_000).remedy()).contains("vm.max_map_count=262144");
+    }
 }

@@ -88,11 +88,15 @@ class ReportTest {
         Tables.of(getClass(), "finding-codes.txt").check(matches(ROW, Path.of("../../docs/reference/check.md")));
     }
 
-@Test
-void unknownKeysShareTheLastWarningOfTheTextButStaySeparateInTheJson() {
-Report report = new Report(NodeChecks.warnings(BrokerConfig.fromMap(Map.of("zookeeper.connect", "zk:2181", "a.one", "1", "a.two", "2", "log.cleaner.threads", "0"))));
+    @Test
+    void unknownKeysShareTheLastWarningOfTheTextButStaySeparateInTheJson() {
+        Report report = new Report(NodeChecks.warnings(BrokerConfig.fromMap(
+                Map.of("zookeeper.connect", "zk:2181", "a.one", "1", "a.two", "2", "log.cleaner.threads", "0"))));
 
-assertThat(report.text()).containsSubsequence("log.cleaner.threads", "these 2 keys is unknown", "warnings: 3").containsOnlyOnce("a.one").containsOnlyOnce("a.two");
-assertThat(report.json()).contains("Unknown configuration key a.one", "Unknown configuration key a.two");
-}
+        assertThat(report.text())
+                .containsSubsequence("log.cleaner.threads", "these 2 keys is unknown", "warnings: 3")
+                .containsOnlyOnce("a.one")
+                .containsOnlyOnce("a.two");
+        assertThat(report.json()).contains("Unknown configuration key a.one", "Unknown configuration key a.two");
+    }
 }

@@ -88,7 +88,8 @@ class PlanAndApplyTest {
                         "changed-0: its replicas are now [1, 2], not [1, 3]",
                         "gone-0: the topic does not exist",
                         "In place already: 1 partition",
-                        "1 move, without a limit").doesNotContain(" 0 B of 0 B");
+                        "1 move, without a limit")
+                .doesNotContain(" 0 B of 0 B");
         assertThat(cluster.operated()
                         .image()
                         .assignment(new PartitionId("changed", 0))

@@ -1,7 +1,7 @@
 package io.regent.lab.drill;
 
-import io.regent.admin.common.Units;
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
 import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.fault.FailureRules;
 import io.regent.lab.drill.fault.LostSite;
@@ -105,7 +105,8 @@ public final class Drill {
         kafka.createTopics();
         hasTopics = true;
         view.println("Topic " + workload.topic() + ": " + Units.count(workload.partitions(), "partition") + ", "
-                + Units.count(workload.replicationFactor(), "replica") + ", min.insync.replicas " + workload.minInsyncReplicas()
+                + Units.count(workload.replicationFactor(), "replica") + ", min.insync.replicas "
+                + workload.minInsyncReplicas()
                 + "; " + workload.recordsPerSecond() + " records/s with acks=all, idempotent");
         WriteLedger ledger = new WriteLedger(workload.partitions());
         try (ClusterObserver observer = new ClusterObserver(cluster.clients(), cluster.voters(), workload.topic());

@@ -1,7 +1,7 @@
 package io.regent.lab.drill;
 
-import io.regent.admin.common.Units;
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
 import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.fault.DrainOutcome;
 import io.regent.lab.drill.fault.Expectation;

@@ -1,6 +1,5 @@
 package io.regent.controller.zk.registry;
 
-import java.util.stream.Collectors;
 import io.regent.controller.core.leadership.ElectionRules;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -17,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -247,8 +247,8 @@ final class Succession {
     }
 
     private static Verdict taken(int id, Znode other, String sign) {
-        return new Verdict.Taken("broker id " + id + " is taken by another live broker" + whereIs(id, other) + ": " + sign
-                + ". Give each node its own broker.id and advertised.listeners.");
+        return new Verdict.Taken("broker id " + id + " is taken by another live broker" + whereIs(id, other) + ": "
+                + sign + ". Give each node its own broker.id and advertised.listeners.");
     }
 
     /** Names the addresses in a registration, or else the znode: a tag has no addresses. */

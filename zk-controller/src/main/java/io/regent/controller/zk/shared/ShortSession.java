@@ -30,7 +30,7 @@ final class ShortSession {
         } catch (KeeperException e) {
             throw ZkUnreachableException.unusable(settings, new ZkFailure(e.code(), e.getPath()));
         } catch (TimeoutException e) {
-            throw ZkUnreachableException.timedOut(settings);
+            throw ZkUnreachableException.neverResponded(settings);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw ZkUnreachableException.timedOut(settings);

@@ -121,7 +121,8 @@ class BrokerRegistrarTest {
         CompletableFuture<Long> registered = impatient(zk.session("b1")).register(broker(19091));
         assertThatThrownBy(() -> registered.get(20, TimeUnit.SECONDS))
                 .hasMessageContaining("broker id 1 is taken by another live broker")
-                .hasMessageContaining(":29091").hasMessageNotContaining("{");
+                .hasMessageContaining(":29091")
+                .hasMessageNotContaining("{");
         assertThat(zk.read(PATH)).isEqualTo(json(29091));
     }
 

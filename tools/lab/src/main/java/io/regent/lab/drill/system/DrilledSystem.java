@@ -1,7 +1,7 @@
 package io.regent.lab.drill.system;
 
-import io.regent.admin.common.Units;
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
 import io.regent.lab.node.KRaftLauncher;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;

@@ -1,7 +1,7 @@
 package io.regent.lab.drill.system;
 
-import io.regent.admin.common.Units;
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.lab.node.KRaftLauncher;
 import io.regent.lab.node.ProcessMemory;
@@ -143,7 +143,8 @@ public final class OwnCluster implements ClusterUnderTest {
         return new OwnCluster(
                 network.map(own -> own.cluster(files, used, state))
                         .orElseGet(() -> new LocalCluster(files, used, state)),
-                Units.count(state.brokerPorts().size(), "broker") + " of " + launcher.name() + " in " + files.directory()
+                Units.count(state.brokerPorts().size(), "broker") + " of " + launcher.name() + " in "
+                        + files.directory()
                         + (state.hasEnsemble() ? describeEnsemble(shape) : "")
                         + network.map(own -> ", connected by " + own.name()).orElse(""),
                 directory,

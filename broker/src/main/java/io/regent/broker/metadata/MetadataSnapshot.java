@@ -107,6 +107,12 @@ public final class MetadataSnapshot {
         return topic == null ? Uuid.ZERO_UUID : topic.id();
     }
 
+    /** Whether this name belongs to another topic than in an earlier snapshot. A topic's first id replaces nothing. */
+    public boolean hasReplaced(String name, MetadataSnapshot earlier) {
+        Uuid formerId = earlier.topicId(name);
+        return contains(name) && !formerId.equals(Uuid.ZERO_UUID) && !formerId.equals(topicId(name));
+    }
+
     /** Partitions of all topics together. */
     public int partitionCount() {
         return partitionCount;

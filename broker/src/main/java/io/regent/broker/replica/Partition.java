@@ -197,7 +197,7 @@ public final class Partition {
     }
 
     boolean hasLateTransaction() {
-        long nowMs = context.time().wallClockMs();
+        long nowMs = context.time().hiResClockMs();
         return log.map(present -> present.producers().hasLateTransaction(nowMs)).orElse(false);
     }
 

@@ -3,6 +3,7 @@ package io.regent.broker.replica;
 import com.yammer.metrics.core.Meter;
 import io.regent.broker.metrics.MetricGroup;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -161,7 +162,12 @@ public final class TopicTraffic implements LogValidator.MetricsRecorder, AutoClo
         topics.keySet().stream()
                 .filter(topic -> !hosted.contains(topic))
                 .toList()
-                .forEach(gone -> topics.remove(gone).remove());
+                .forEach(this::forget);
+    }
+
+    /** Removes the beans of a topic, so that a later topic of its name counts from zero. */
+    public void forget(String topic) {
+        Optional.ofNullable(topics.remove(topic)).ifPresent(Meters::remove);
     }
 
     @Override

@@ -30,11 +30,6 @@ public final class MonotonicTime implements Time {
         return startMs + TimeUnit.NANOSECONDS.toMillis(source.nanoseconds() - startNanos);
     }
 
-    /** Returns the wall-clock time, for comparisons with stored timestamps. */
-    public long wallClockMs() {
-        return source.milliseconds();
-    }
-
     @Override
     public long nanoseconds() {
         return source.nanoseconds();

@@ -308,7 +308,10 @@ class WatchedClusterTest {
                 new StringSerializer())) {
             producer.initTransactions();
             producer.beginTransaction();
-            assertThat(producer.send(new ProducerRecord<>("orders", "value"))).succeedsWithin(SOON);
+            // An old record, as a mirror writes it, must not make the transaction late.
+            long anHourAgoMs = System.currentTimeMillis() - 3_600_000;
+            assertThat(producer.send(new ProducerRecord<>("orders", null, anHourAgoMs, null, "value")))
+                    .succeedsWithin(SOON);
             Awaitility.await()
                     .atMost(SOON)
                     .untilAsserted(() ->

@@ -25,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
@@ -60,10 +61,12 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
             TopicConfig.RETENTION_BYTES_CONFIG, "-1");
 
     /** A read for a new log. It never fails: its result is empty if ZooKeeper has no readable configuration. */
-    private record Read(String topic, long atNs, CompletableFuture<Optional<VersionedConfig>> config) {
-        boolean isReusableFor(String wanted) {
+    private record Read(
+            String topic, Optional<Uuid> id, long atNs, CompletableFuture<Optional<VersionedConfig>> config) {
+        boolean isReusableFor(String wanted, Optional<Uuid> wantedId) {
             boolean foundNothing = config.isDone() && config.join().isEmpty();
             return topic.equals(wanted)
+                    && id.equals(wantedId)
                     && !foundNothing
                     && System.nanoTime() - atNs < TimeUnit.MILLISECONDS.toNanos(MEMO_MS);
         }
@@ -115,14 +118,16 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
     }
 
     /** The overrides for a log that is being created. They are provisional unless ZooKeeper responds promptly. */
-    public NewLogOverrides forNewLog(String topic) {
-        Read read = lastRead.filter(last -> last.isReusableFor(topic))
-                .orElseGet(() -> new Read(topic, System.nanoTime(), read(topic)));
+    public NewLogOverrides forNewLog(String topic, Optional<Uuid> id) {
+        // The last read may be that of a deleted topic. Without an id, only a remaining log shows that it is not.
+        boolean isIdentified = id.isPresent() || logs.hasLogOf(topic);
+        Read read = lastRead.filter(last -> isIdentified && last.isReusableFor(topic, id))
+                .orElseGet(() -> new Read(topic, id, System.nanoTime(), read(topic)));
         lastRead = Optional.of(read);
         if (overdue.isDone() && !read.config.isDone()) {
             awaitWhileConnected(read);
             // The time for reuse starts now, so that a slow read is not repeated for each partition.
-            lastRead = Optional.of(new Read(topic, System.nanoTime(), read.config));
+            lastRead = Optional.of(new Read(topic, id, System.nanoTime(), read.config));
         }
         if (!read.config.isDone()) {
             return new NewLogOverrides(untilKnown(topic), read.config.thenRunAsync(() -> applyLate(read), executor));

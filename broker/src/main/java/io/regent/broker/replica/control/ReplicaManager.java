@@ -166,6 +166,10 @@ public final class ReplicaManager implements AutoCloseable {
         context.metadata()
                 .addListener((now, deleted) ->
                         fetchers.onMetadata(now, context.settings().interBrokerListener()));
+        // A broker without a replica gets no StopReplica, but counts the requests that reach it by mistake.
+        context.metadata()
+                .addListener((now, deleted) ->
+                        deleted.forEach(gone -> context.traffic().forget(gone.topic())));
         // Check every half lag time, so that a follower leaves the ISR after one and a half lag times at the latest, as
         // in Kafka.
         long shrinkIntervalMs = Math.max(1, context.settings().lagTimeMaxMs() / 2);

@@ -71,6 +71,7 @@ record ReplicaRemoval(
         fetchers.remove(List.of(topicPartition));
         forget(topicPartition);
         resigned(topicPartition, OptionalInt.empty());
+        context.traffic().forget(topicPartition.topic());
         Optional<File> kept = context.logs().setAside(topicPartition);
         LOG.warn(
                 "{} belongs to a new topic with id {}. The log of an earlier topic with the same name and id {}"

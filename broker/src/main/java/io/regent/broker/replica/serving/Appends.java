@@ -63,7 +63,9 @@ public final class Appends {
         this.partitions = partitions;
         this.operations = context.operations();
         this.traffic = context.traffic();
-        this.refusedBatches = new RefusedBatches(context.time());
+        this.refusedBatches =
+                new RefusedBatches(context.time(), context.metadata().current());
+        context.metadata().addListener(refusedBatches::forgetDeleted);
     }
 
     /**

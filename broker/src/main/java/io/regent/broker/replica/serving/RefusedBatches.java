@@ -1,8 +1,10 @@
 package io.regent.broker.replica.serving;
 
+import io.regent.broker.metadata.MetadataSnapshot;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
@@ -31,9 +33,22 @@ final class RefusedBatches {
     private final Time time;
     private final SequencedMap<Key, Refusal> lowest = new LinkedHashMap<>();
     private volatile boolean empty = true;
+    private MetadataSnapshot announced;
 
-    RefusedBatches(Time time) {
+    RefusedBatches(Time time, MetadataSnapshot announced) {
         this.time = time;
+        this.announced = announced;
+    }
+
+    /**
+     * Forgets the refusals of deleted topics, also if only a new id shows the deletion. A replica cannot keep them,
+     * because a batch may be refused before the replica, or even its topic, is known here.
+     */
+    synchronized void forgetDeleted(MetadataSnapshot now, Set<TopicPartition> deleted) {
+        lowest.keySet()
+                .removeIf(key -> deleted.contains(key.partition())
+                        || now.hasReplaced(key.partition().topic(), announced));
+        announced = now;
     }
 
     /** Remembers a write that has its response, if its producer will repeat it. */

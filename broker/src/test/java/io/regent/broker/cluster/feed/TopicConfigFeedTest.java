@@ -21,12 +21,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.util.KafkaScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a log is opened with. */
 class TopicConfigFeedTest {
@@ -91,12 +94,29 @@ class TopicConfigFeedTest {
         assertThat(log.config().retentionMs).isEqualTo(1000);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTopicThatIsCreatedAgainAtOnceHasItsOwnOverrides(boolean hasIds) {
+        TopicPartition partition = new TopicPartition("orders", 0);
+        logs.setTopicOverrides(feed::forNewLog);
+        answer.complete(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
+        logs.getOrCreate(partition, hasIds ? Optional.of(Uuid.randomUuid()) : Optional.empty(), true);
+        logs.deleteAsync(List.of(partition));
+        answer = CompletableFuture.completedFuture(Map.of("orders", new VersionedConfig(Map.of(), true, 2)));
+
+        PartitionLog log =
+                logs.getOrCreate(partition, hasIds ? Optional.of(Uuid.randomUuid()) : Optional.empty(), true);
+
+        assertThat(log.config().overriddenConfigs).isEmpty();
+    }
+
     @Test
     void onlyTheFirstNewLogWaitsForASilentZooKeeper() {
         // A wait for each topic would take more than half an hour.
         assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
             for (int topic = 0; topic < 1_000; topic++) {
-                assertThat(feed.forNewLog("topic-" + topic).settled()).isNotDone();
+                assertThat(feed.forNewLog("topic-" + topic, Optional.empty()).settled())
+                        .isNotDone();
             }
         });
     }
@@ -111,7 +131,7 @@ class TopicConfigFeedTest {
             return true;
         };
 
-        assertThat(feed.forNewLog("orders").values()).containsExactlyInAnyOrderEntriesOf(OVERRIDES);
+        assertThat(feed.forNewLog("orders", Optional.empty()).values()).containsExactlyInAnyOrderEntriesOf(OVERRIDES);
     }
 
     @Test
@@ -119,20 +139,20 @@ class TopicConfigFeedTest {
         AtomicInteger checks = new AtomicInteger();
         connected = () -> checks.incrementAndGet() < 3;
 
-        assertThat(feed.forNewLog("orders").settled()).isNotDone();
+        assertThat(feed.forNewLog("orders", Optional.empty()).settled()).isNotDone();
         assertThat(checks).hasValue(3);
     }
 
     @Test
     void aNewLogHasTheOverridesOfItsTopic() {
         answer.complete(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
-        assertThat(feed.forNewLog("orders").values()).containsExactlyInAnyOrderEntriesOf(OVERRIDES);
+        assertThat(feed.forNewLog("orders", Optional.empty()).values()).containsExactlyInAnyOrderEntriesOf(OVERRIDES);
     }
 
     @Test
     void aNewLogOfAMissingTopicDeletesNothing() {
         answer.complete(Map.of("orders", new VersionedConfig(Map.of(), false, 1)));
-        assertThat(feed.forNewLog("orders").values())
+        assertThat(feed.forNewLog("orders", Optional.empty()).values())
                 .containsEntry("retention.ms", "-1")
                 .containsEntry("retention.bytes", "-1");
         assertThat(feed.forFoundLog("orders")).containsEntry("retention.ms", "-1");
@@ -142,7 +162,7 @@ class TopicConfigFeedTest {
     void afterAFailedReadALogDeletesNothingAndKeepsItsOtherOverrides() {
         feed.cache().add(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
         answer.completeExceptionally(new IllegalStateException("the read was denied"));
-        assertThat(feed.forNewLog("orders").values())
+        assertThat(feed.forNewLog("orders", Optional.empty()).values())
                 .containsEntry("retention.ms", "-1")
                 .containsEntry("cleanup.policy", "delete")
                 .containsEntry("min.insync.replicas", "2");

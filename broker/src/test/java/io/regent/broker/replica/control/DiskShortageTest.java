@@ -7,6 +7,7 @@ import io.regent.broker.replica.serving.PartitionWrite;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -14,6 +15,8 @@ import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader's refusals, and the order of a new producer's batches across them. */
 class DiskShortageTest {
@@ -39,8 +42,27 @@ class DiskShortageTest {
             assertThat(send(broker, 0)).isNotEqualTo(Errors.NONE);
 
             broker.lead(0, 1);
+            broker.announceLeader(1);
 
             assertOrderIsKept(broker);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRefusalEndsWithItsTopic(boolean isDeletionAnnounced) throws Exception {
+        try (TestBroker broker = new TestBroker(1, dir)) {
+            assertThat(send(broker, 0)).isNotEqualTo(Errors.NONE);
+            broker.announceLeader(2);
+
+            if (isDeletionAnnounced) {
+                broker.announceLeader(TestBroker.LEADER_DURING_DELETE);
+            }
+            broker.topicIds.put(TestBroker.TOPIC, Uuid.randomUuid());
+            broker.lead(0, 1);
+            broker.announceLeader(1);
+
+            assertThat(send(broker, 1)).isEqualTo(Errors.NONE);
         }
     }
 

@@ -27,7 +27,7 @@ class NewLogsTest {
         try (TestBroker broker = new TestBroker(1, dir)) {
             broker.leaderAndIsr(state(2, 0, 0, List.of(1, 2)));
             List<Errors> whileReading = new ArrayList<>();
-            broker.logs.setTopicOverrides(topic -> {
+            broker.logs.setTopicOverrides((topic, id) -> {
                 whileReading.add(produce(broker, 1, "a").join().error);
                 return provisional;
             });
@@ -45,7 +45,7 @@ class NewLogsTest {
     @Test
     void aNewPartitionRejectsWritesUntilItIsConfigured() throws Exception {
         try (TestBroker broker = new TestBroker(1, dir)) {
-            broker.logs.setTopicOverrides(topic -> provisional);
+            broker.logs.setTopicOverrides((topic, id) -> provisional);
             broker.lead(0, 1);
             assertThat(produce(broker, -1, "a").join().error).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
 

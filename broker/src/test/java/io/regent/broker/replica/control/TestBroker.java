@@ -58,6 +58,7 @@ public final class TestBroker implements AutoCloseable {
     public static final String TOPIC = "orders";
     public static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
     static final int CONTROLLER_EPOCH = 3;
+    static final int LEADER_DURING_DELETE = -2;
 
     final int id;
     public final FakeTime time = new FakeTime(1_700_000_000_000L);
@@ -224,6 +225,15 @@ public final class TestBroker implements AutoCloseable {
             nodes.add(new Node(broker, "127.0.0.1", 1));
         }
         announce(nodes);
+    }
+
+    void announceLeader(int leader) {
+        announce(
+                List.of(new Node(id, "127.0.0.1", 1)),
+                new UpdateMetadataPartitionState()
+                        .setTopicName(TOPIC)
+                        .setLeader(leader)
+                        .setReplicas(List.of(1, 2, 3)));
     }
 
     public void announce(List<Node> nodes, UpdateMetadataPartitionState... states) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
@@ -81,6 +82,34 @@ class TopicTrafficTest {
             broker.stopReplica(1, true);
 
             assertThat(counts()).isEmpty();
+        }
+    }
+
+    @Test
+    void theBeansOfADeletedTopicGoFromABrokerWithoutAReplica() throws Exception {
+        try (TestBroker broker = new TestBroker(1, dir)) {
+            broker.announceLeader(2);
+            produce(broker, 1, "value").join();
+            broker.announceLeader(3);
+            assertThat(counts()).isNotEmpty();
+
+            broker.announceLeader(TestBroker.LEADER_DURING_DELETE);
+
+            assertThat(counts()).isEmpty();
+        }
+    }
+
+    @Test
+    void aTopicThatReplacesAnotherCountsFromZero() throws Exception {
+        try (TestBroker broker = new TestBroker(1, dir)) {
+            broker.lead(1, 1);
+            produce(broker, 1, "former").join();
+            broker.topicIds.put(TestBroker.TOPIC, Uuid.randomUuid());
+            broker.lead(0, 1);
+
+            produce(broker, 1, "new").join();
+
+            assertThat(counts()).containsEntry("MessagesInPerSec", 1L);
         }
     }
 

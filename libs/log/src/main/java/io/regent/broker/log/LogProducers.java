@@ -87,7 +87,11 @@ public final class LogProducers {
         }
     }
 
-    /** Whether a transaction is open that should have timed out: its coordinator has lost it. */
+    /**
+     * Whether a transaction is open that should have timed out: its coordinator has lost it.
+     *
+     * @param nowMs the time of the monotonic clock, {@code Time.hiResClockMs}
+     */
     public boolean hasLateTransaction(long nowMs) {
         return producers.hasLateTransaction(nowMs);
     }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.utils.Time;
@@ -24,6 +25,7 @@ import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.SnapshotFile;
+import org.apache.kafka.storage.internals.log.TxnMetadata;
 import org.apache.kafka.storage.internals.log.VerificationStateEntry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +51,7 @@ final class ProducerStates extends ProducerStateManager {
     private File dir;
     private final ProducerBudget budget;
     private final ProducerTable table = new ProducerTable(this);
+    private final TransactionAges ages = new TransactionAges();
 
     /** Empty while the log loads, when only the loading thread may use the state. */
     private volatile Optional<Shared> shared = Optional.empty();
@@ -167,7 +170,8 @@ final class ProducerStates extends ProducerStateManager {
         table.clear();
         while (firstUndecidedOffset().isPresent()) {
             long start = firstUndecidedOffset().getAsLong();
-            completeTxn(new CompletedTxn(RecordBatch.NO_PRODUCER_ID, start, start, true));
+            // The ages stay until the reload has shown which transactions are left.
+            super.completeTxn(new CompletedTxn(RecordBatch.NO_PRODUCER_ID, start, start, true));
         }
         onHighWatermarkUpdated(Long.MAX_VALUE);
     }
@@ -190,6 +194,9 @@ final class ProducerStates extends ProducerStateManager {
 
     /** Ends what {@link #truncateAndReload} began, once the records after the snapshot are replayed. */
     void reloaded(LogSegments segments, long nowMs) {
+        ages.retain(activeProducers().values().stream()
+                .flatMap(entry -> entry.currentTxnFirstOffset().stream().boxed())
+                .collect(Collectors.toSet()));
         if (reloading && shared.isPresent()) {
             table.forget(entry -> entry.lastDataOffset() >= 0 && entry.lastDataOffset() <= forgottenUpTo);
             dateLoadedProducers(segments, nowMs);
@@ -205,6 +212,7 @@ final class ProducerStates extends ProducerStateManager {
         if (table.size() == 0) {
             return;
         }
+        ages.dateBy(segments, nowMs, time.hiResClockMs());
         long lastWriteMs = segments.activeSegment().lastModified();
         long nowNs = time.nanoseconds();
         table.forgettable().forEach(entry -> {
@@ -220,10 +228,7 @@ final class ProducerStates extends ProducerStateManager {
     public void loadProducerEntry(ProducerStateEntry entry) {
         super.loadProducerEntry(entry);
         added(entry);
-        if (entry.currentTxnFirstOffset().isPresent()) {
-            // Only an update makes Kafka's class note the age of its oldest transaction.
-            update(prepareUpdate(entry.producerId(), AppendOrigin.REPLICATION));
-        }
+        entry.currentTxnFirstOffset().ifPresent(offset -> ages.opened(offset, time.hiResClockMs()));
     }
 
     @Override
@@ -235,9 +240,24 @@ final class ProducerStates extends ProducerStateManager {
     @Override
     public void update(ProducerAppendInfo update) {
         super.update(update);
+        for (TxnMetadata started : update.startedTransactions()) {
+            ages.opened(started.firstOffset.messageOffset, time.hiResClockMs());
+        }
         if (table.hasGrown()) {
             added(update.toEntry());
         }
+    }
+
+    @Override
+    public void completeTxn(CompletedTxn completed) {
+        super.completeTxn(completed);
+        ages.ended(completed.firstOffset);
+    }
+
+    /** Any thread may call it. Unlike Kafka's class, it takes the time of the monotonic clock. */
+    @Override
+    public boolean hasLateTransaction(long nowMs) {
+        return ages.oldestMs(nowMs) > maxTransactionTimeoutMs() + LATE_TRANSACTION_BUFFER_MS;
     }
 
     private void added(ProducerStateEntry entry) {
@@ -287,6 +307,7 @@ final class ProducerStates extends ProducerStateManager {
     public void truncateFullyAndStartAt(long offset) throws IOException {
         listSnapshots();
         table.clear();
+        ages.clear();
         forgottenUpTo = -1;
         super.truncateFullyAndStartAt(offset);
     }

@@ -13,8 +13,13 @@ public record OpenTransaction(TopicPartition partition, ProducerState producer) 
     }
 
     /** The age of the last record by its timestamp, which the producer may have chosen freely. */
-    Duration idleTime(Instant now) {
+    private Duration idleTime(Instant now) {
         return Duration.between(Instant.ofEpochMilli(producer.lastTimestamp()), now);
+    }
+
+    /** A timestamp far in the future is no sign of a recent write, and must not hide a hanging transaction. */
+    boolean mayBeRecent(Instant now, Duration maxTimeout) {
+        return idleTime(now).abs().compareTo(maxTimeout) <= 0;
     }
 
     /** A producer without any marker has no coordinator epoch yet, and 0 fences no coordinator. */

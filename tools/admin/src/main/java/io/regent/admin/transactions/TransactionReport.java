@@ -23,14 +23,13 @@ public final class TransactionReport {
         TextTable table = new TextTable("PARTITION", "START OFFSET", "PRODUCER", "TRANSACTIONAL ID", "IDLE", "STATUS");
         for (Verdict verdict : verdicts) {
             OpenTransaction open = verdict.transaction();
-            Duration idle = open.idleTime(now);
             table.row(
                     open.partition().toString(),
                     Long.toString(open.startOffset()),
                     Long.toString(open.producer().producerId()),
                     verdict.transactionalId()
                             .orElse(verdict.status() == Verdict.Status.UNKNOWN ? Cells.UNKNOWN : Cells.NONE),
-                    idle.isNegative() || open.producer().lastTimestamp() < 0 ? Cells.UNKNOWN : Units.duration(idle),
+                    verdict.idleTime(now).map(Units::duration).orElse(Cells.UNKNOWN),
                     JsonValues.word(verdict.status())
                             + (verdict.status() == Verdict.Status.LIVE ? "" : ": " + verdict.reason()));
         }

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -66,12 +67,7 @@ public record TransactionSearch(List<Verdict> verdicts, List<String> problems) {
                 problems);
         Instant now = Instant.now();
         return new TransactionSearch(
-                judge(
-                        before,
-                        after,
-                        owners,
-                        ids.gaps().isEmpty(),
-                        open -> open.idleTime(now).compareTo(maxTimeout) > 0),
+                judge(before, after, owners, ids.gaps().isEmpty(), open -> !open.mayBeRecent(now, maxTimeout)),
                 List.copyOf(problems));
     }
 
@@ -125,14 +121,14 @@ public record TransactionSearch(List<Verdict> verdicts, List<String> problems) {
         Map<Long, Owner> owners = new HashMap<>();
         for (TransactionalIds.Listed listed : ids.ids()) {
             String id = listed.listing().transactionalId();
-            Optional<Set<TopicPartition>> partitions = Optional.empty();
+            Owner owner = new Owner(id, Optional.empty(), OptionalLong.empty());
             try {
-                partitions = Optional.of(cluster.await(described.description(id), "describe transactional id " + id)
-                        .topicPartitions());
+                var description = cluster.await(described.description(id), "describe transactional id " + id);
+                owner = new Owner(id, Optional.of(description.topicPartitions()), description.transactionStartTimeMs());
             } catch (CommandFailure e) {
                 problems.add(e.getMessage());
             }
-            owners.put(listed.listing().producerId(), new Owner(id, partitions));
+            owners.put(listed.listing().producerId(), owner);
         }
         return owners;
     }

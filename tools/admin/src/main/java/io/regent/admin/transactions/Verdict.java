@@ -1,15 +1,37 @@
 package io.regent.admin.transactions;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Whether a coordinator will end an open transaction. Pure.
  *
  * @param reason a clause that explains the status
+ * @param startMs when a live transaction began, by its coordinator's clock
  */
-public record Verdict(OpenTransaction transaction, Optional<String> transactionalId, Status status, String reason) {
+public record Verdict(
+        OpenTransaction transaction,
+        Optional<String> transactionalId,
+        Status status,
+        String reason,
+        OptionalLong startMs) {
+    private Verdict(OpenTransaction transaction, Optional<String> transactionalId, Status status, String reason) {
+        this(transaction, transactionalId, status, reason, OptionalLong.empty());
+    }
+
+    /** The time since the last record. Whatever its timestamp is, the record is no older than its transaction. */
+    Optional<Duration> idleTime(Instant now) {
+        return LongStream.concat(LongStream.of(transaction.producer().lastTimestamp()), startMs.stream())
+                .filter(ms -> ms >= 0 && ms <= now.toEpochMilli())
+                .mapToObj(ms -> Duration.ofMillis(now.toEpochMilli() - ms))
+                .min(Duration::compareTo);
+    }
+
     public enum Status {
         LIVE,
         HANGING,
@@ -21,7 +43,7 @@ public record Verdict(OpenTransaction transaction, Optional<String> transactiona
      *
      * @param partitions those that its coordinator will send a marker to; empty if the coordinator did not say
      */
-    record Owner(String transactionalId, Optional<Set<TopicPartition>> partitions) {}
+    record Owner(String transactionalId, Optional<Set<TopicPartition>> partitions, OptionalLong startMs) {}
 
     /**
      * @param areAllIdsKnown whether a missing owner proves that there is none
@@ -37,7 +59,12 @@ public record Verdict(OpenTransaction transaction, Optional<String> transactiona
             return new Verdict(open, id, Status.UNKNOWN, "its coordinator did not describe it");
         }
         if (owner.flatMap(Owner::partitions).orElse(Set.of()).contains(open.partition())) {
-            return new Verdict(open, id, Status.LIVE, "its coordinator will end it, at the latest after its timeout");
+            return new Verdict(
+                    open,
+                    id,
+                    Status.LIVE,
+                    "its coordinator will end it, at the latest after its timeout",
+                    owner.orElseThrow().startMs());
         }
         String reason = owner.isEmpty()
                 ? "no coordinator knows its producer"

@@ -46,7 +46,7 @@ class TransactionSearchTest {
     }
 
     private static Map<Long, Owner> owner(Optional<Set<TopicPartition>> partitions) {
-        return Map.of(PRODUCER, new Owner("billing", partitions));
+        return Map.of(PRODUCER, new Owner("billing", partitions, OptionalLong.empty()));
     }
 
     private static List<Status> judge(List<OpenTransaction> after, Map<Long, Owner> owners, boolean areAllIdsKnown) {

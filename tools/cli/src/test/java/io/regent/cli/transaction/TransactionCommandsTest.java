@@ -118,12 +118,23 @@ class TransactionCommandsTest {
     }
 
     @Test
+    void aFutureTimestampDoesNotHideAHangingTransaction() throws Exception {
+        createWithOneRecord("future");
+        writeTwoWithoutCoordinator(
+                "future", 0, System.currentTimeMillis() + Duration.ofDays(1).toMillis());
+
+        awaitVerdict("future", "hanging");
+        clients.run("transaction abort future:0 --start-offset 1 --execute").exitsWith(0);
+    }
+
+    @Test
     void aLiveTransactionWithOldTimestampsIsDescribedAndNeverAborted() throws Exception {
         try (var producer = begin("live")) {
             assertThat(clients.run("transaction list live --hanging")
                             .exitsWith(0)
                             .out())
                     .contains("No transaction hangs");
+            assertThat(clients.run("transaction list live").out()).containsPattern(" live +[\\d.]+ ?(ms|s|m)");
             assertThat(clients.run("transaction list --ids").out()).containsPattern("live +2 +\\d+ +Ongoing");
             Result described = clients.run("transaction describe live absent").exitsWith(1);
             assertThat(described.out()).contains("Ongoing", "broker 2", "live-0");

@@ -166,7 +166,8 @@ final class ClusterHistory implements MetadataCache.Listener, AutoCloseable {
     private static List<Change> changesTo(MetadataSnapshot now, MetadataSnapshot before, long atMs) {
         List<Change> found = new ArrayList<>();
         for (TopicMetadata topic : now.topics()) {
-            Optional<TopicMetadata> old = before.topic(topic.name());
+            Optional<TopicMetadata> old =
+                    now.hasReplaced(topic.name(), before) ? Optional.empty() : before.topic(topic.name());
             // Snapshots share the topics that did not change.
             if (old.isEmpty() || old.get() != topic) {
                 topic.partitions()

@@ -33,6 +33,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -74,7 +75,8 @@ public final class LogManager implements AutoCloseable {
     private final Map<TopicPartition, File> damaged = new ConcurrentHashMap<>();
     private final Set<TopicPartition> tiered = ConcurrentHashMap.newKeySet();
     private final Map<TopicPartition, CompletableFuture<?>> provisional = new ConcurrentHashMap<>();
-    private volatile Function<String, NewLogOverrides> topicOverrides = topic -> NewLogOverrides.of(new Properties());
+    private volatile BiFunction<String, Optional<Uuid>, NewLogOverrides> topicOverrides =
+            (topic, id) -> NewLogOverrides.of(new Properties());
     private volatile long previousBrokerEpoch = RegistrationTag.UNCLEAN;
     private volatile LongSupplier brokerEpoch = () -> -1;
 
@@ -153,7 +155,7 @@ public final class LogManager implements AutoCloseable {
      * @param failureListener is notified of directories that go offline from now on
      */
     public void startup(Function<String, Properties> topicOverrides, LogDirFailureListener failureListener) {
-        this.topicOverrides = topicOverrides.andThen(NewLogOverrides::of);
+        this.topicOverrides = (topic, id) -> NewLogOverrides.of(topicOverrides.apply(topic));
         long startMs = environment.time().hiResClockMs();
         // All partitions of a topic share one configuration, so that an invalid setting is logged only once.
         Map<String, LogConfig> configs = new ConcurrentHashMap<>();
@@ -204,8 +206,8 @@ public final class LogManager implements AutoCloseable {
         this.brokerEpoch = latest;
     }
 
-    /** Sets the source of topic overrides for logs that are opened from now on. */
-    public void setTopicOverrides(Function<String, NewLogOverrides> newTopicOverrides) {
+    /** Sets the source of overrides, by topic name and id, for logs that are opened from now on. */
+    public void setTopicOverrides(BiFunction<String, Optional<Uuid>, NewLogOverrides> newTopicOverrides) {
         this.topicOverrides = newTopicOverrides;
     }
 
@@ -249,6 +251,10 @@ public final class LogManager implements AutoCloseable {
 
     public Optional<PartitionLog> getLog(TopicPartition topicPartition) {
         return logs.find(topicPartition);
+    }
+
+    public boolean hasLogOf(String topic) {
+        return logs.anyOf(topic).isPresent();
     }
 
     public Collection<PartitionLog> allLogs() {
@@ -334,7 +340,7 @@ public final class LogManager implements AutoCloseable {
         // On a full disk only this replica goes offline, and not the whole directory.
         environment.spaceIn(logDir).requireRoom();
         housekeeping.forgetDeparted(topicPartition, logDir);
-        NewLogOverrides overrides = topicOverrides.apply(topicPartition.topic());
+        NewLogOverrides overrides = topicOverrides.apply(topicPartition.topic(), topicId);
         provisional.put(topicPartition, overrides.settled());
         var unused = overrides
                 .settled()

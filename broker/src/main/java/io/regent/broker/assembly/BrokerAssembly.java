@@ -47,6 +47,7 @@ import io.regent.broker.cluster.registration.AdvertisedAddressCheck;
 import io.regent.broker.cluster.registration.BrokerIdentity;
 import io.regent.broker.cluster.registration.LocalProcessEvidence;
 import io.regent.broker.cluster.registration.NodeRegistration;
+import io.regent.broker.cluster.registration.SharedAddresses;
 import io.regent.broker.cluster.store.ConsumerOffsetZnodes;
 import io.regent.broker.cluster.store.SharedStores;
 import io.regent.broker.cluster.store.ZkConfigStore;
@@ -413,7 +414,15 @@ public final class BrokerAssembly {
         List<OutgoingSecurity> outgoing = Stream.concat(Stream.of(self.outgoing()), self.controlPlane().stream())
                 .toList();
         DynamicListeners listeners = new DynamicListeners(
-                configuration.current(), server, outgoing, self.registrar(), expiry, storage.scheduler());
+                configuration.current(),
+                server,
+                outgoing,
+                self.registrar(),
+                addresses -> SharedAddresses.in(metadata.current()).conflicts(self.id(), addresses),
+                expiry,
+                storage.scheduler());
+        findings.problemsFrom(() -> SharedAddresses.in(metadata.current())
+                .problemsOf(SharedAddresses.exclusiveTo(configuration.current())));
         configuration.dynamic().addListener(listeners);
         findings.warningsFrom(() -> server.warnings(nameOf(self)));
         return listeners;
@@ -460,7 +469,7 @@ public final class BrokerAssembly {
         return new Member(
                 cluster,
                 registration,
-                new NodeRegistration(brokerId, config, cluster, evidence),
+                new NodeRegistration(brokerId, current, cluster, evidence),
                 outgoing,
                 controlPlane,
                 metrics,

@@ -6,6 +6,7 @@ import io.regent.broker.ListenerConfig;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.cluster.registration.BrokerIdentity;
 import io.regent.broker.cluster.registration.NodeRegistration;
+import io.regent.broker.cluster.registration.SharedAddresses;
 import io.regent.broker.config.ConfigLayers;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.network.RequestServer;
@@ -16,12 +17,14 @@ import io.regent.broker.security.tls.ListenerStores;
 import io.regent.broker.security.tls.ReplacedStores;
 import io.regent.broker.security.tls.TlsContext;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.KafkaException;
@@ -48,6 +51,7 @@ final class DynamicListeners implements DynamicConfig.Listener {
     private final RequestServer server;
     private final List<OutgoingSecurity> outgoing;
     private final NodeRegistration registration;
+    private final Function<List<String>, List<io.regent.metadata.Finding>> conflicts;
     private final CertificateExpiry expiry;
     private final Scheduler scheduler;
     private BrokerConfig applied;
@@ -63,18 +67,23 @@ final class DynamicListeners implements DynamicConfig.Listener {
     @GuardedBy("this")
     private final Map<ListenerName, String> refusals = new HashMap<>();
 
-    /** @param atStart the configuration with which the server and the outgoing connections were set up */
+    /**
+     * @param atStart the configuration with which the server and the outgoing connections were set up
+     * @param conflicts finds the other nodes that advertise any of the given addresses
+     */
     DynamicListeners(
             BrokerConfig atStart,
             RequestServer server,
             List<OutgoingSecurity> outgoing,
             NodeRegistration registration,
+            Function<List<String>, List<io.regent.metadata.Finding>> conflicts,
             CertificateExpiry expiry,
             Scheduler scheduler) {
         this.applied = atStart;
         this.server = server;
         this.outgoing = outgoing;
         this.registration = registration;
+        this.conflicts = conflicts;
         this.expiry = expiry;
         this.scheduler = scheduler;
     }
@@ -101,11 +110,21 @@ final class DynamicListeners implements DynamicConfig.Listener {
     public synchronized void validate(AbstractConfig proposed) {
         ListenerChanges changes = new ListenerChanges(applied, (BrokerConfig) proposed);
         changes.check();
+        refuseTakenAddresses(changes);
         withTls(changes.next(), changes.opened()).forEach(stores -> refuseFatal(findings(stores)));
         forKeptTls(changes, changes::changesStores, (stores, tls) -> tls.validateRenewal(stores.values()));
         if (!changes.opened().isEmpty()) {
             server.validate(PartSettings.network(changes.next()));
         }
+    }
+
+    /** Only new addresses count, so that an existing conflict does not block other changes. */
+    private void refuseTakenAddresses(ListenerChanges changes) {
+        List<String> added = new ArrayList<>(SharedAddresses.exclusiveTo(changes.next()));
+        added.removeAll(SharedAddresses.exclusiveTo(changes.now()));
+        conflicts.apply(added).stream().findFirst().ifPresent(conflict -> {
+            throw new ConfigException(conflict.message() + " " + conflict.remedy());
+        });
     }
 
     @Override

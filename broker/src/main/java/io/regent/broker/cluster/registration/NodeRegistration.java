@@ -50,6 +50,7 @@ public final class NodeRegistration implements AutoCloseable {
     private final ZkSession session;
     private final ZooKeeperSession connection;
     private final ClusterZnodes znodes;
+    private final AddressClaim addresses;
     private final WriteFence fence;
     private final BrokerRegistrar registrar;
     private final BrokerRegistrar preferred;
@@ -63,6 +64,7 @@ public final class NodeRegistration implements AutoCloseable {
         this.session = cluster.session();
         this.connection = cluster.connection();
         this.znodes = cluster.znodes();
+        this.addresses = new AddressClaim(config, znodes, evidence);
         this.fence = new WriteFence(session, id, () -> leaderEpochs.get());
         this.registrar = config.hasBrokerRole()
                 ? new BrokerRegistrar(session, BrokerZnode.PARENT, fence, evidence)
@@ -74,10 +76,11 @@ public final class NodeRegistration implements AutoCloseable {
      * Registers the node, and keeps it registered. Blocks until the first registration succeeds, which may be after the
      * session of an earlier process has ended.
      *
-     * @throws StartupException if another node has the id
+     * @throws StartupException if another node has the id, or one of the addresses
      */
     public void register(BrokerRegistration node) {
         checkIdOfOtherKind(node.id());
+        addresses.awaitFree(node.id(), session.settings().sessionExpiryMs());
         if (!config.hasBrokerRole() || config.controllerPreferred()) {
             StartupCalls.await(znodes.create(List.of(RegentNodeZnodes.CONTROLLERS, RegentNodeZnodes.PREFERRED)));
         }

@@ -13,6 +13,7 @@ import io.regent.broker.cluster.controller.LocalControllerNode;
 import io.regent.broker.cluster.join.JoinRules;
 import io.regent.broker.cluster.join.StoredFactsReader;
 import io.regent.broker.cluster.registration.BrokerIdentity;
+import io.regent.broker.cluster.registration.SharedAddresses;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.PropertiesFile;
@@ -236,6 +237,8 @@ public final class Check {
                         Findings.sentence(ClusterConnection.ledByKRaft(kraft.brokerId())),
                         "Do not start this node in this cluster.")));
         applyDynamicConfig(new ClusterZnodes(session));
+        findings.addAll(SharedAddresses.among(members.brokers(), members.controllers(), current)
+                .conflicts(nodeId, SharedAddresses.exclusiveTo(current)));
         Map<Integer, BrokerSurvey> surveys = survey(members.brokers());
         Optional<StoreEvent.Loaded> loaded = load(reader, members.nextTerm());
         findings.addAll(DataChecks.unreadable(reader.unreadable()));

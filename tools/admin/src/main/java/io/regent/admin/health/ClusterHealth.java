@@ -12,6 +12,7 @@ import io.regent.admin.health.Overview.Row;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.cluster.registration.SharedAddresses;
 import io.regent.broker.health.UnreplicatedTopics;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
@@ -84,7 +85,8 @@ public record ClusterHealth(
         down.removeAll(live.keySet());
 
         // Kafka's brokers report nothing, but the metadata shows this much.
-        HealthReport evident = HealthReport.NONE.with(List.of(), UnreplicatedTopics.warnings(now));
+        HealthReport evident =
+                HealthReport.NONE.with(SharedAddresses.in(now).problems(), UnreplicatedTopics.warnings(now));
         HealthReports reports = HealthReports.request(
                         live.values().stream().map(Contact::addressOf).toList(), destination.settings(), timeout)
                 .with(evident);

@@ -8,11 +8,13 @@ import io.regent.broker.network.TestClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
@@ -235,6 +237,48 @@ public class QuotaPluginsTest {
         });
     }
 
+    /** The debt would last for hours. The held record outlives a request timeout, and is still written only once. */
+    @Test
+    void aProducerIsHeldAcrossItsRetriesUntilItsQuotaIsRaised() throws Exception {
+        write("anybody", "raised", 1);
+        setQuota("held", "producer_byte_rate", 1);
+        write("held", "raised", 1);
+        Map<String, Object> settings = new HashMap<>(client("held"));
+        settings.put("request.timeout.ms", 2_000);
+        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            var sent = producer.send(new ProducerRecord<>("raised", new byte[1]));
+            await().atMost(Duration.ofMinutes(1)).until(() -> sent.isDone() || metric(producer, "record-retry-total") > 0);
+            assertThat(sent).isNotDone();
+
+            setQuota("held", "producer_byte_rate", 1_000_000);
+
+            assertThat(sent.get(1, TimeUnit.MINUTES).offset()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aProducerThatPausesByItselfContinuesWhenItsQuotaIsRaised() throws Exception {
+        write("anybody", "paused", 1);
+        setQuota("pausing", "producer_byte_rate", 1);
+        try (var producer = new KafkaProducer<>(client("pausing"), new ByteArraySerializer(), new ByteArraySerializer())) {
+            producer.send(new ProducerRecord<>("paused", new byte[10_000])).get();
+            assertThat(metric(producer, "produce-throttle-time-max")).isEqualTo(5_000);
+
+            setQuota("pausing", "producer_byte_rate", 1_000_000);
+
+            var sent = producer.send(new ProducerRecord<>("paused", new byte[1]));
+            assertThat(sent.get(1, TimeUnit.MINUTES).offset()).isEqualTo(2);
+        }
+    }
+
+    private static double metric(KafkaProducer<?, ?> producer, String name) {
+        return producer.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals(name))
+                .mapToDouble(metric -> (double) metric.metricValue())
+                .max()
+                .orElseThrow();
+    }
+
     private static void write(String clientId, String topic, int records) throws Exception {
         try (var producer =
                 new KafkaProducer<>(client(clientId), new ByteArraySerializer(), new ByteArraySerializer())) {
@@ -256,7 +300,7 @@ public class QuotaPluginsTest {
                 .cause()
                 .isInstanceOfSatisfying(
                         ThrottlingQuotaExceededException.class,
-                        refusal -> assertThat(refusal.throttleTimeMs()).isGreaterThan(60_000));
+                        refusal -> assertThat(refusal.throttleTimeMs()).isBetween(1, 5_000));
     }
 
     private static void setQuota(String clientId, String key, double value) throws Exception {

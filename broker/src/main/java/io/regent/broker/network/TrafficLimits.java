@@ -44,6 +44,11 @@ public interface TrafficLimits {
     /** Counts a request, and returns how long to stop reading from its connection, in ms. Called once per request. */
     int throttleMs(ServedRequest served);
 
+    /** How long a Produce has to wait before it is handled, in ms. It counts nothing, and may be called repeatedly. */
+    default int produceDelayMs(Request request) {
+        return 0;
+    }
+
     /** How many bytes of records the response may have, so that the throttle time after it stays short enough. */
     default int maxRecordBytes(Request request) {
         return Integer.MAX_VALUE;

@@ -4,6 +4,7 @@ import io.regent.broker.network.Request;
 import io.regent.broker.network.TrafficLimits;
 import io.regent.broker.network.TrafficLimits.ServedRequest;
 import io.regent.broker.network.TrafficLimits.Verdict;
+import io.regent.broker.plugin.PluginFailure;
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.broker.quota.QuotaSource.Limit;
 import java.net.InetAddress;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.metrics.Metrics;
@@ -36,7 +38,17 @@ import org.apache.kafka.server.quota.ClientQuotaCallback;
  * <p>Any thread may call it. Requests of other brokers, such as follower fetches, are never throttled.
  */
 public final class ClientQuotas implements TrafficLimits {
+    private static final String SOCKET_METRICS = "socket-server-metrics";
     private static final double PERCENT_PER_NANO = 100.0 / 1_000_000_000;
+
+    /**
+     * The longest throttle time, except for mutations that cannot be refused. Clients pause by themselves, and nothing can end that pause when their quota
+     * is raised. The rest of a {@link QuotaDebt} is enforced when they return.
+     */
+    private static final int MAX_THROTTLE_MS = 5_000;
+
+    /** Consumers of one quota wait for the same moment. Without jitter, the closest one would always be served. */
+    private static final int FETCH_JITTER_MS = 200;
 
     /**
      * The first versions whose clients know THROTTLING_QUOTA_EXCEEDED. Older clients are served, and pause afterwards.
@@ -47,7 +59,7 @@ public final class ClientQuotas implements TrafficLimits {
     private final RateLimits rates;
     private final RateLimits mutations;
     private final QuotaSource source;
-    private final Map<InetAddress, Double> addresses = new ConcurrentHashMap<>();
+    private final Map<String, Double> addresses = new ConcurrentHashMap<>();
     private volatile OptionalDouble anyAddress = OptionalDouble.empty();
 
     /** @param callback client.quota.callback.class */
@@ -94,6 +106,16 @@ public final class ClientQuotas implements TrafficLimits {
             }
         }
         source.set(entity, limits);
+        for (QuotaKind kind : QuotaKind.values()) {
+            RateLimits ofKind = kind == QuotaKind.MUTATION ? mutations : rates;
+            try {
+                ofKind.updateLimits(
+                    name -> name.group().equals(kind.group) && name.name().equals(kind.metric),
+                    name -> source.perSecond(kind, name.tags()).orElse(RateLimits.UNLIMITED));
+            } catch (PluginFailure logged) {
+                // The remaining metrics get their limits with their clients' next requests.
+            }
+        }
     }
 
     /** Limits the new connections per second of an address; an empty address sets the default of all addresses. */
@@ -101,10 +123,18 @@ public final class ClientQuotas implements TrafficLimits {
         if (address.isEmpty()) {
             anyAddress = perSecond;
         } else if (perSecond.isEmpty()) {
-            addresses.remove(address.get());
+            addresses.remove(address.get().getHostAddress());
         } else {
-            addresses.put(address.get(), perSecond.getAsDouble());
+            addresses.put(address.get().getHostAddress(), perSecond.getAsDouble());
         }
+        rates.updateLimits(
+                name -> name.group().equals(SOCKET_METRICS) && name.tags().containsKey("ip"),
+                name -> addressLimit(name.tags().get("ip")).orElse(RateLimits.UNLIMITED));
+    }
+
+    private OptionalDouble addressLimit(String ip) {
+        Double own = addresses.get(ip);
+        return own == null ? anyAddress : OptionalDouble.of(own);
     }
 
     @Override
@@ -126,11 +156,22 @@ public final class ClientQuotas implements TrafficLimits {
         if (request.body() instanceof ProduceRequest produce) {
             int forBytesMs = limit(QuotaKind.PRODUCE, request)
                     .map(limit ->
-                            shown(limit, rates.throttleMs(limit.metric(), limit.perSecond(), served.requestBytes())))
+                            shown(limit, Math.min(MAX_THROTTLE_MS, rates.debtMs(limit.metric(), limit.perSecond(), served.requestBytes()))))
                     .orElse(0);
             return produce.acks() == 0 ? forBytesMs : Math.max(forBytesMs, throttleForTimeMs(served));
         }
         return throttleForTimeMs(served);
+    }
+
+    @Override
+    public int produceDelayMs(Request request) {
+        try {
+            return limit(QuotaKind.PRODUCE, request)
+                .map(limit -> Math.max(0, rates.debtMs(limit.metric(), limit.perSecond(), 0) - MAX_THROTTLE_MS))
+                .orElse(0);
+        } catch (PluginFailure logged) {
+            return 0;
+        }
     }
 
     /**
@@ -157,8 +198,16 @@ public final class ClientQuotas implements TrafficLimits {
     @Override
     public Verdict admitRecords(Request request, long bytes) {
         return limit(QuotaKind.FETCH, request)
-                .map(limit -> shown(limit, rates.admit(limit.metric(), limit.perSecond(), (double) bytes)))
+                .map(limit -> shown(limit, forConsumer(rates.admit(limit.metric(), limit.perSecond(), (double) bytes))))
                 .orElse(Verdict.WITHIN_QUOTA);
+    }
+
+    private static Verdict forConsumer(Verdict verdict) {
+        if (verdict.throttleMs() == 0) {
+            return verdict;
+        }
+        int jitterMs = ThreadLocalRandom.current().nextInt(FETCH_JITTER_MS);
+        return new Verdict(verdict.admitted(), Math.min(verdict.throttleMs(), MAX_THROTTLE_MS - FETCH_JITTER_MS) + jitterMs);
     }
 
     @Override
@@ -184,7 +233,8 @@ public final class ClientQuotas implements TrafficLimits {
                 : header.apiVersion() >= FIRST_WITH_REFUSAL.get(header.apiKey());
         Verdict verdict = mutations.takeTokens(limit.metric(), limit.perSecond(), partitions, strict);
         mutations.show(limit.metric("mutation-rate"), Rate::new, verdict.admitted() ? partitions : 0);
-        return onFirstUse ? new Verdict(verdict.admitted(), 0) : shown(limit, verdict);
+        int throttleMs = strict ? Math.min(MAX_THROTTLE_MS, verdict.throttleMs()) : verdict.throttleMs();
+        return new Verdict(verdict.admitted(), onFirstUse ? 0 : shown(limit, throttleMs));
     }
 
     /** The quota that applies to the request's sender, if there is one. */
@@ -226,16 +276,17 @@ public final class ClientQuotas implements TrafficLimits {
 
     @Override
     public int connectionThrottleMs(InetAddress address) {
-        Double own = addresses.get(address);
-        OptionalDouble limit = own == null ? anyAddress : OptionalDouble.of(own);
+        OptionalDouble limit = addressLimit(address.getHostAddress());
         if (limit.isEmpty()) {
             return 0;
         }
         MetricName rate = socketMetric("connection-accept-rate", Map.of("ip", address.getHostAddress()));
-        return Math.min(rates.windowMs(), rates.refusalMs(rate, limit.getAsDouble(), 1));
+        boolean admitted = limit.getAsDouble() > 0 && rates.admit(rate, limit.getAsDouble(), 1).admitted();
+        // After a shorter hold, a client that connects in a loop would add a refused connection to each admitted one.
+        return admitted ? 0 : rates.windowMs();
     }
 
     private static MetricName socketMetric(String name, Map<String, String> tags) {
-        return new MetricName(name, "socket-server-metrics", "Measured for the limits of new connections", tags);
+        return new MetricName(name, SOCKET_METRICS, "Measured for the limits of new connections", tags);
     }
 }

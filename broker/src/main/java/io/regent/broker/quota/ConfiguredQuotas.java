@@ -75,6 +75,14 @@ final class ConfiguredQuotas implements QuotaSource {
     }
 
     @Override
+    public Optional<Double> perSecond(QuotaKind kind, Map<String, String> tags) {
+String user = Sanitizer.desanitize(tags.get("user"));
+String clientId = tags.get("client-id");
+QuotaEntity sharing = QuotaEntity.of(user, clientId).sharedBy(user, clientId);
+return first(kind, sharing.withDefaults()).map(Map.Entry::getValue);
+    }
+
+    @Override
     public synchronized void set(QuotaEntity entity, Map<QuotaKind, Double> quotas) {
         if (quotas.isEmpty()) {
             entities.remove(entity);

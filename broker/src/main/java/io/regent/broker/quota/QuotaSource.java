@@ -23,6 +23,9 @@ interface QuotaSource {
 
     Optional<Limit> limit(QuotaKind kind, KafkaPrincipal user, String clientId);
 
+    /** The quota per second of the clients that share the metric with these tags. */
+    Optional<Double> perSecond(QuotaKind kind, Map<String, String> tags);
+
     /** Replaces all quotas of an entity. */
     void set(QuotaEntity entity, Map<QuotaKind, Double> quotas);
 }

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.metrics.MeasurableStat;
@@ -27,6 +29,8 @@ import org.apache.kafka.common.utils.Time;
  * when the sensors exceed a share of the heap. A client that returns then starts with a rate of zero.
  */
 final class RateLimits {
+    static final double UNLIMITED = Double.MAX_VALUE;
+
     private static final long INACTIVE_SECONDS = 3_600;
     private static final int SHARE_OF_HEAP = 16;
 
@@ -44,7 +48,7 @@ final class RateLimits {
     private final AtomicLong setUps = new AtomicLong();
 
     /** @param lastUse the number of set-ups at that time */
-    private record Measured(Sensor sensor, KafkaMetric metric, AtomicLong lastUse) {
+    private record Measured(Sensor sensor, KafkaMetric metric, QuotaDebt debt, AtomicLong lastUse) {
         long bytes() {
             return SENSOR_BYTES + 4L * sensor.name().length();
         }
@@ -84,30 +88,40 @@ final class RateLimits {
      * @return how long until the rate falls to the limit, in ms
      */
     int throttleMs(MetricName name, double perSecond, double value) {
-        return excessMs(sensor(name, perSecond, Rate::new), value, time.milliseconds());
+        return excessMs(measure(name, perSecond, Rate::new).sensor(), value, time.milliseconds());
     }
 
-    /**
-     * As {@link #throttleMs}, but {@code value} does not count when the limit is exceeded, since it is then refused.
-     */
-    int refusalMs(MetricName name, double perSecond, double value) {
-        Sensor sensor = sensor(name, perSecond, Rate::new);
+    /** Adds {@code value} to a rate, and returns its {@link QuotaDebt} in ms. */
+    int debtMs(MetricName name, double perSecond, double value) {
+        Measured rate = measure(name, perSecond, Rate::new);
         long nowMs = time.milliseconds();
-        int excessMs = excessMs(sensor, value, nowMs);
-        if (excessMs > 0) {
-            sensor.record(-value, nowMs, false);
-        }
-        return excessMs;
+        rate.sensor().record(value, nowMs, false);
+        return rate.debt().add(value, nowMs);
     }
 
-    /** As {@link #refusalMs}, but a value that could never fit is admitted while the rate is within the limit. */
+    /** Admits and counts a value of any size unless there is a debt. The verdict has the debt afterwards. */
     Verdict admit(MetricName name, double perSecond, double value) {
-        boolean canFit = value <= perSecond * (samples - 1) * windowSeconds;
-        int refusalMs = refusalMs(name, perSecond, canFit ? value : 0);
-        if (refusalMs > 0) {
-            return new Verdict(false, refusalMs);
+        Measured rate = measure(name, perSecond, Rate::new);
+        long nowMs = time.milliseconds();
+        boolean admitted = rate.debt().tryAdd(value, nowMs);
+        rate.sensor().record(admitted ? value : 0, nowMs, false);
+        return new Verdict(admitted, rate.debt().add(0, nowMs));
+    }
+
+    /** Gives the selected metrics their current limits, without waiting for their next use. */
+    void updateLimits(Predicate<MetricName> selected, ToDoubleFunction<MetricName> perSecond) {
+        measured.forEach((name, known) -> {
+            if (selected.test(name)) {
+                setLimit(known, perSecond.applyAsDouble(name));
+            }
+        });
+    }
+
+    private synchronized void setLimit(Measured known, double perSecond) {
+        if (known.metric().config().quota().bound() != perSecond) {
+            known.debt().changeQuota(perSecond, time.milliseconds());
+            known.metric().config(limit(perSecond));
         }
-        return new Verdict(true, canFit ? 0 : throttleMs(name, perSecond, value));
     }
 
     /**
@@ -116,7 +130,7 @@ final class RateLimits {
      * @param strict whether to refuse while it is overdrawn; otherwise the client pauses until it is not
      */
     synchronized Verdict takeTokens(MetricName name, double perSecond, int tokens, boolean strict) {
-        Sensor bucket = sensor(name, perSecond, TokenBucket::new);
+        Sensor bucket = measure(name, perSecond, TokenBucket::new).sensor();
         long nowMs = time.milliseconds();
         int overdrawnMs = excessMs(bucket, 0, nowMs);
         if (strict && overdrawnMs > 0) {
@@ -128,7 +142,7 @@ final class RateLimits {
 
     /** Adds to a metric that has no limit. */
     void show(MetricName name, Supplier<MeasurableStat> statistic, double value) {
-        sensor(name, Double.MAX_VALUE, statistic).record(value, time.milliseconds(), false);
+        measure(name, UNLIMITED, statistic).sensor().record(value, time.milliseconds(), false);
     }
 
     private static int excessMs(Sensor sensor, double value, long nowMs) {
@@ -145,7 +159,7 @@ final class RateLimits {
     }
 
     /** Returns the sensor. No lock is taken unless the sensor is new, has expired or has a different limit. */
-    private Sensor sensor(MetricName name, double perSecond, Supplier<MeasurableStat> statistic) {
+    private Measured measure(MetricName name, double perSecond, Supplier<MeasurableStat> statistic) {
         Measured known = measured.get(name);
         if (known != null) {
             known.lastUse().setOpaque(setUps.get());
@@ -153,35 +167,34 @@ final class RateLimits {
         return known != null
                         && known.metric() == metrics.metric(name)
                         && known.metric().config().quota().bound() == perSecond
-                ? known.sensor()
+                ? known
                 : setUp(name, perSecond, statistic);
     }
 
     /** The limit is set on the metric, not on the sensor, so that it can change. */
-    private synchronized Sensor setUp(MetricName name, double perSecond, Supplier<MeasurableStat> statistic) {
+    private synchronized Measured setUp(MetricName name, double perSecond, Supplier<MeasurableStat> statistic) {
+        Measured existing = measured.get(name);
+        if (existing != null && existing.metric() == metrics.metric(name)) {
+            setLimit(existing, perSecond);
+            return existing;
+        }
         if (usedBytes > maxBytes) {
             removeLongestIdle();
         }
         Sensor sensor = metrics.sensor(keyOf(name), null, INACTIVE_SECONDS);
-        KafkaMetric metric = metrics.metric(name);
-        if (metric == null) {
-            sensor.add(name, statistic.get(), limit(perSecond));
-        } else if (metric.config().quota().bound() != perSecond) {
-            metric.config(limit(perSecond));
-        }
+        sensor.add(name, statistic.get(), limit(perSecond));
         if (measured.size() >= sweepAtSize) {
             measured.values().removeIf(known -> metrics.metric(known.metric().metricName()) == null);
             sweepAtSize = 2 * measured.size() + 1;
             usedBytes = measured.values().stream().mapToLong(Measured::bytes).sum();
         }
-        KafkaMetric present = metrics.metric(name);
-        if (present != null) {
-            Measured added = new Measured(sensor, present, new AtomicLong(setUps.incrementAndGet()));
-            if (measured.put(name, added) == null) {
-                usedBytes += added.bytes();
-            }
+        QuotaDebt debt = new QuotaDebt(perSecond, Math.max(1L, samples - 1L) * windowMs(), time.milliseconds());
+        Measured added = new Measured(sensor, metrics.metric(name), debt, new AtomicLong(setUps.incrementAndGet()));
+        // The metric is missing if its sensor has expired just now. The next use sets it up again.
+        if (added.metric() != null && measured.put(name, added) == null) {
+            usedBytes += added.bytes();
         }
-        return sensor;
+        return added;
     }
 
     /** Removes an eighth at once, so that sorting is rare. The uses are copied, since they change during the sort. */

@@ -11,6 +11,8 @@ import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -62,10 +64,13 @@ class ClientQuotasTest {
     }
 
     private int produce(String clientId, int bytes) {
-        ProduceRequest body = ProduceRequest.forMagic(
+        return quotas.throttleMs(request(produceBody(), clientId, bytes, 0));
+    }
+
+    private static ProduceRequest produceBody() {
+        return ProduceRequest.forMagic(
                         (byte) 2, new ProduceRequestData().setAcks((short) 1).setTimeoutMs(1000))
                 .build();
-        return quotas.throttleMs(request(body, clientId, bytes, 0));
     }
 
     private int work(String clientId, long nanos) {
@@ -94,9 +99,14 @@ class ClientQuotasTest {
     }
 
     @Test
-    void aProducerPausesForAllThatItHasSent() {
+    void aProducerPausesBrieflyAndItsNextWriteWaitsForTheRest() {
         quotas.setClient("app", Map.of("producer_byte_rate", "1"));
-        assertThat(produce("app", 100)).isEqualTo(90_000);
+        assertThat(produce("app", 100)).isEqualTo(5_000);
+        Request next = request(produceBody(), "app", 100, 0).request();
+        time.sleep(60_000);
+        assertThat(quotas.produceDelayMs(next)).isEqualTo(25_000);
+        time.sleep(25_000);
+        assertThat(quotas.produceDelayMs(next)).isZero();
     }
 
     @Test
@@ -151,13 +161,15 @@ class ClientQuotasTest {
     void anAddressThatConnectsInALoopGetsItsRateAndOneBurst() {
         quotas.setAddress(Optional.empty(), OptionalDouble.of(10));
         int served = 0;
-        for (long endMs = time.milliseconds() + 600_000; time.milliseconds() < endMs; ) {
+        int attempts = 0;
+        for (long endMs = time.milliseconds() + 600_000; time.milliseconds() < endMs; attempts++) {
             int heldMs = quotas.connectionThrottleMs(InetAddress.getLoopbackAddress());
             served += heldMs == 0 ? 1 : 0;
             time.sleep(heldMs + 1L);
         }
 
         assertThat(served).isBetween(10 * (600 - SAMPLES), 10 * (600 + SAMPLES));
+        assertThat(attempts - served).as("refused connections").isLessThanOrEqualTo(600);
     }
 
     @Test
@@ -202,8 +214,63 @@ class ClientQuotasTest {
     void aBatchThatIsLargerThanAllWindowsStillReachesItsConsumer() {
         quotas.setClient("app", Map.of("consumer_byte_rate", "1000"));
 
-        assertThat(quotas.admitRecords(fetch(), 30_000)).isEqualTo(new Verdict(true, 20_000));
+        Verdict first = quotas.admitRecords(fetch(), 30_000);
+        assertThat(first.admitted()).isTrue();
+        assertThat(first.throttleMs()).isBetween(4_800, 5_000);
+        time.sleep(19_000);
         assertThat(quotas.admitRecords(fetch(), 30_000).admitted()).isFalse();
+        time.sleep(1_000);
+        assertThat(quotas.admitRecords(fetch(), 30_000).admitted()).isTrue();
+    }
+
+    @Test
+    void aLargeBatchIsSentWhileHalfOfTheQuotaIsInUse() {
+        quotas.setClient("app", Map.of("consumer_byte_rate", "100000"));
+        for (int second = 0; second < 30; second++) {
+            assertThat(quotas.admitRecords(fetch(), 50_000)).isEqualTo(Verdict.WITHIN_QUOTA);
+            time.sleep(1_000);
+        }
+
+        assertThat(quotas.admitRecords(fetch(), 900_000).admitted()).isTrue();
+    }
+
+    @Test
+    void aLoweredQuotaDoesNotChargeAgainForEarlierBytes() {
+        quotas.setClient("app", Map.of("producer_byte_rate", "1000000"));
+        assertThat(produce("app", 5_000_000)).isZero();
+        quotas.setClient("app", Map.of("producer_byte_rate", "1000"));
+
+        assertThat(produce("app", 6_000)).isEqualTo(1_000);
+    }
+
+    @Test
+    void changedQuotasReachTheMetricsOfIdleClients() {
+        setAllQuotas(10);
+        produce("app", 1);
+        quotas.admitRecords(fetch(), 1);
+        create("app", 6, 1);
+        quotas.connectionThrottleMs(InetAddress.getLoopbackAddress());
+
+        setAllQuotas(20);
+        quotas.setUser("other", Map.of("producer_byte_rate", "30"));
+        assertThat(bounds()).hasSize(5).containsOnly(20.0);
+
+        quotas.setUser("<default>", Map.of());
+        quotas.setAddress(Optional.empty(), OptionalDouble.empty());
+        assertThat(bounds()).isEmpty();
+    }
+
+    private void setAllQuotas(int perSecond) {
+        quotas.setUser("<default>", Stream.of(QuotaKind.values()).collect(Collectors.toMap(kind -> kind.key, kind -> String.valueOf(perSecond))));
+        quotas.setAddress(Optional.empty(), OptionalDouble.of(perSecond));
+    }
+
+    private double[] bounds() {
+        return metrics.metrics().values().stream()
+                .filter(metric -> metric.config().quota() != null)
+                .mapToDouble(metric -> metric.config().quota().bound())
+                .filter(bound -> bound < Double.MAX_VALUE)
+                .toArray();
     }
 
     private static Request fetch() {

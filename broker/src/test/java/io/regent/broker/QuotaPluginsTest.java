@@ -247,7 +247,8 @@ public class QuotaPluginsTest {
         settings.put("request.timeout.ms", 2_000);
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             var sent = producer.send(new ProducerRecord<>("raised", new byte[1]));
-            await().atMost(Duration.ofMinutes(1)).until(() -> sent.isDone() || metric(producer, "record-retry-total") > 0);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> sent.isDone() || metric(producer, "record-retry-total") > 0);
             assertThat(sent).isNotDone();
 
             setQuota("held", "producer_byte_rate", 1_000_000);
@@ -260,7 +261,8 @@ public class QuotaPluginsTest {
     void aProducerThatPausesByItselfContinuesWhenItsQuotaIsRaised() throws Exception {
         write("anybody", "paused", 1);
         setQuota("pausing", "producer_byte_rate", 1);
-        try (var producer = new KafkaProducer<>(client("pausing"), new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer =
+                new KafkaProducer<>(client("pausing"), new ByteArraySerializer(), new ByteArraySerializer())) {
             producer.send(new ProducerRecord<>("paused", new byte[10_000])).get();
             assertThat(metric(producer, "produce-throttle-time-max")).isEqualTo(5_000);
 

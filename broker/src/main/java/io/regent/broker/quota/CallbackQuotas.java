@@ -18,13 +18,12 @@ record CallbackQuotas(ClientQuotaCallback callback) implements QuotaSource {
         Map<String, String> tags = callback.quotaMetricTags(kind.type, user, clientId);
         // No limit is kept here that could be reset, but plug-ins count on this call to bring theirs up to date.
         callback.quotaResetRequired(kind.type);
-        return perSecond(kind, tags)
-                .map(perSecond -> new Limit(kind, tags, perSecond));
+        return perSecond(kind, tags).map(perSecond -> new Limit(kind, tags, perSecond));
     }
 
     @Override
     public Optional<Double> perSecond(QuotaKind kind, Map<String, String> tags) {
-return Optional.ofNullable(callback.quotaLimit(kind.type, tags));
+        return Optional.ofNullable(callback.quotaLimit(kind.type, tags));
     }
 
     @Override

@@ -42,8 +42,8 @@ public final class ClientQuotas implements TrafficLimits {
     private static final double PERCENT_PER_NANO = 100.0 / 1_000_000_000;
 
     /**
-     * The longest throttle time, except for mutations that cannot be refused. Clients pause by themselves, and nothing can end that pause when their quota
-     * is raised. The rest of a {@link QuotaDebt} is enforced when they return.
+     * The longest throttle time, except for mutations that cannot be refused. Clients pause by themselves, and nothing
+     * can end that pause when their quota is raised. The rest of a {@link QuotaDebt} is enforced when they return.
      */
     private static final int MAX_THROTTLE_MS = 5_000;
 
@@ -110,8 +110,8 @@ public final class ClientQuotas implements TrafficLimits {
             RateLimits ofKind = kind == QuotaKind.MUTATION ? mutations : rates;
             try {
                 ofKind.updateLimits(
-                    name -> name.group().equals(kind.group) && name.name().equals(kind.metric),
-                    name -> source.perSecond(kind, name.tags()).orElse(RateLimits.UNLIMITED));
+                        name -> name.group().equals(kind.group) && name.name().equals(kind.metric),
+                        name -> source.perSecond(kind, name.tags()).orElse(RateLimits.UNLIMITED));
             } catch (PluginFailure logged) {
                 // The remaining metrics get their limits with their clients' next requests.
             }
@@ -155,8 +155,11 @@ public final class ClientQuotas implements TrafficLimits {
         Request request = served.request();
         if (request.body() instanceof ProduceRequest produce) {
             int forBytesMs = limit(QuotaKind.PRODUCE, request)
-                    .map(limit ->
-                            shown(limit, Math.min(MAX_THROTTLE_MS, rates.debtMs(limit.metric(), limit.perSecond(), served.requestBytes()))))
+                    .map(limit -> shown(
+                            limit,
+                            Math.min(
+                                    MAX_THROTTLE_MS,
+                                    rates.debtMs(limit.metric(), limit.perSecond(), served.requestBytes()))))
                     .orElse(0);
             return produce.acks() == 0 ? forBytesMs : Math.max(forBytesMs, throttleForTimeMs(served));
         }
@@ -167,8 +170,8 @@ public final class ClientQuotas implements TrafficLimits {
     public int produceDelayMs(Request request) {
         try {
             return limit(QuotaKind.PRODUCE, request)
-                .map(limit -> Math.max(0, rates.debtMs(limit.metric(), limit.perSecond(), 0) - MAX_THROTTLE_MS))
-                .orElse(0);
+                    .map(limit -> Math.max(0, rates.debtMs(limit.metric(), limit.perSecond(), 0) - MAX_THROTTLE_MS))
+                    .orElse(0);
         } catch (PluginFailure logged) {
             return 0;
         }
@@ -207,7 +210,8 @@ public final class ClientQuotas implements TrafficLimits {
             return verdict;
         }
         int jitterMs = ThreadLocalRandom.current().nextInt(FETCH_JITTER_MS);
-        return new Verdict(verdict.admitted(), Math.min(verdict.throttleMs(), MAX_THROTTLE_MS - FETCH_JITTER_MS) + jitterMs);
+        return new Verdict(
+                verdict.admitted(), Math.min(verdict.throttleMs(), MAX_THROTTLE_MS - FETCH_JITTER_MS) + jitterMs);
     }
 
     @Override
@@ -281,7 +285,8 @@ public final class ClientQuotas implements TrafficLimits {
             return 0;
         }
         MetricName rate = socketMetric("connection-accept-rate", Map.of("ip", address.getHostAddress()));
-        boolean admitted = limit.getAsDouble() > 0 && rates.admit(rate, limit.getAsDouble(), 1).admitted();
+        boolean admitted = limit.getAsDouble() > 0
+                && rates.admit(rate, limit.getAsDouble(), 1).admitted();
         // After a shorter hold, a client that connects in a loop would add a refused connection to each admitted one.
         return admitted ? 0 : rates.windowMs();
     }

@@ -76,10 +76,10 @@ final class ConfiguredQuotas implements QuotaSource {
 
     @Override
     public Optional<Double> perSecond(QuotaKind kind, Map<String, String> tags) {
-String user = Sanitizer.desanitize(tags.get("user"));
-String clientId = tags.get("client-id");
-QuotaEntity sharing = QuotaEntity.of(user, clientId).sharedBy(user, clientId);
-return first(kind, sharing.withDefaults()).map(Map.Entry::getValue);
+        String user = Sanitizer.desanitize(tags.get("user"));
+        String clientId = tags.get("client-id");
+        QuotaEntity sharing = QuotaEntity.of(user, clientId).sharedBy(user, clientId);
+        return first(kind, sharing.withDefaults()).map(Map.Entry::getValue);
     }
 
     @Override

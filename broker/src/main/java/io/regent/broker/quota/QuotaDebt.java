@@ -3,8 +3,8 @@ package io.regent.broker.quota;
 /**
  * The time that a quota needs to pay for what its clients have used. Any thread may call it.
  *
- * <p>A sampled rate forgets an excess when its windows have passed. A debt does not, so the quota also holds for clients
- * that return before it is paid.
+ * <p>A sampled rate forgets an excess when its windows have passed. A debt does not, so the quota also holds for
+ * clients that return before it is paid.
  */
 final class QuotaDebt {
     private final long burstMs;

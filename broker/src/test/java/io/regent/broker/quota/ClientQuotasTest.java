@@ -261,7 +261,10 @@ class ClientQuotasTest {
     }
 
     private void setAllQuotas(int perSecond) {
-        quotas.setUser("<default>", Stream.of(QuotaKind.values()).collect(Collectors.toMap(kind -> kind.key, kind -> String.valueOf(perSecond))));
+        quotas.setUser(
+                "<default>",
+                Stream.of(QuotaKind.values())
+                        .collect(Collectors.toMap(kind -> kind.key, kind -> String.valueOf(perSecond))));
         quotas.setAddress(Optional.empty(), OptionalDouble.of(perSecond));
     }
 

@@ -60,7 +60,7 @@ public final class FakeCluster implements ControllerInsight {
     /** While it is set, requests for reassignments and transactions get no response. */
     public volatile boolean hangs;
 
-    private final Map<String, Uuid> topicIds = new HashMap<>();
+    public final Map<String, Uuid> topicIds = new HashMap<>();
     private volatile int controller = 1;
     private final AtomicInteger epoch = new AtomicInteger(1);
     private volatile long electedMs = System.currentTimeMillis();

@@ -66,6 +66,15 @@ class ClusterHistoryTest {
     }
 
     @Test
+    void aTopicThatReplacesAnotherIsNoReassignment() {
+        List<Integer> both = List.of(1, 2);
+        conditionAfter(both, List.of(1), List.of(1));
+        cluster.topicIds.clear();
+
+        assertThat(conditionAfter(both, List.of(1), both)).isEqualTo(Condition.UNDER_REPLICATED);
+    }
+
+    @Test
     void anAddedReplicaIsNoFaultUntilItHasBeenInSync() {
         List<Integer> both = List.of(1, 2);
         assertThat(conditionAfter(both, List.of(1), List.of(1))).isEqualTo(Condition.IN_SYNC);

@@ -367,6 +367,10 @@ public final class ClusterImage {
         return ledger.operations();
     }
 
+    public EpochFloors epochFloors() {
+ return ledger.epochFloors();
+}
+
     public BrokerMarks marks() {
         return operations().marks();
     }

@@ -24,7 +24,7 @@ record ClusterWideState(
         long producerIdFloor,
         ZnodeCopy<FinalizedFeatures> features,
         ProtocolLevel protocol,
-        Operations operations) {
+        Operations operations, EpochFloors epochFloors) {
 
     static final ClusterWideState EMPTY = new ClusterWideState(
             HashTreePMap.empty(),
@@ -34,5 +34,5 @@ record ClusterWideState(
             0,
             ZnodeCopy.absent(),
             ProtocolLevel.NEWEST,
-            Operations.NONE);
+            Operations.NONE, EpochFloors.NONE);
 }

@@ -60,6 +60,7 @@ public final class ImageEditor {
     private ZnodeCopy<FinalizedFeatures> features;
     private ProtocolLevel protocol;
     private Operations operations;
+private EpochFloors epochFloors;
 
     private KnownBrokers knownBrokers;
     private boolean isStored;
@@ -113,6 +114,7 @@ public final class ImageEditor {
         this.features = base.ledger.features();
         this.protocol = base.ledger.protocol();
         this.operations = base.ledger.operations();
+this.epochFloors = base.ledger.epochFloors();
 
         this.knownBrokers = base.knowledge.knownBrokers();
         this.isStored = base.knowledge.isStored();
@@ -437,6 +439,16 @@ public final class ImageEditor {
         return operations;
     }
 
+public ImageEditor setEpochFloors(EpochFloors floors) {
+epochFloors = floors;
+return this;
+}
+
+/** The first leader epochs of new partitions, edits included. */
+public EpochFloors epochFloors() {
+return epochFloors;
+}
+
     /** Whether the topic's deletion was requested, edits included. */
     public boolean isBeingDeleted(String topic) {
         return deletions.containsKey(topic);
@@ -504,7 +516,7 @@ public final class ImageEditor {
                         producerIdFloor,
                         features,
                         protocol,
-                        operations),
+                     operations, epochFloors),
                 suspected,
                 shuttingDown,
                 offlineReplicas,

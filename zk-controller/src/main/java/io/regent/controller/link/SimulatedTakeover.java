@@ -2,6 +2,7 @@ package io.regent.controller.link;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.decision.Commit;
 import io.regent.controller.core.decision.ControllerSettings;
@@ -197,7 +198,7 @@ public final class SimulatedTakeover {
                             .setRollCall(rollCall(Set.of(dead.id())))
                             .image(),
                     new TreeMap<>(),
-                    new StoredHistory(new KnownBrokers(epoch - 1, 0, known), Operations.NONE, true),
+                    new StoredHistory(new KnownBrokers(epoch - 1, 0, known), Operations.NONE, EpochFloors.NONE, true),
                     Optional.empty());
         }
 

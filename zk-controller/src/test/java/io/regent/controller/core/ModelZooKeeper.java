@@ -2,6 +2,8 @@ package io.regent.controller.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.metadata.znode.EpochFloorsZnode;
+import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.decision.Throttles;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.core.event.Event;
@@ -293,6 +295,7 @@ public final class ModelZooKeeper {
         assertThat(image.producerIds()).as("producer ids as loaded").isEqualTo(loaded.producerIds());
         assertThat(image.features()).as("features as loaded").isEqualTo(loaded.features());
         assertThat(image.knownBrokers()).as("known brokers as loaded").isEqualTo(loaded.knownBrokers());
+assertThat(image.epochFloors()).as("epoch floors as loaded").isEqualTo(loaded.epochFloors());
         assertThat(image.operations()).as("plan and marks as loaded").isEqualTo(loaded.operations());
     }
 
@@ -329,6 +332,7 @@ public final class ModelZooKeeper {
                                             ? FormerOrdersZnode.decode(nodes.get(FormerOrdersZnode.PATH)
                                                     .data())
                                             : new TreeMap<>()),
+copy(EpochFloorsZnode.PATH, EpochFloorsZnode::decode).content().orElse(EpochFloors.NONE),
                     true);
         } catch (BadZnodeException e) {
             throw new AssertionError(e);

@@ -4,6 +4,7 @@ import static io.regent.controller.core.GivenBrokers.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
@@ -68,7 +69,7 @@ class SlowStoreTest extends LoopFixture {
                         .map(isr -> new PartitionState(isr.get(0), 0, isr, LeaderRecovery.RECOVERED, 4, 0))
                         .toArray(PartitionState[]::new));
         ClusterImage image = ClusterImage.of(List.of(broker(1, 101), broker(2, 102)), List.of(topic), Set.of());
-        StoredHistory history = new StoredHistory(KnownBrokers.NONE, Operations.NONE, true);
+        StoredHistory history = new StoredHistory(KnownBrokers.NONE, Operations.NONE, EpochFloors.NONE, true);
         deliver(new StoreEvent.Elected(term), new StoreEvent.Loaded(term, image, new TreeMap<>(), List.of(), history));
     }
 

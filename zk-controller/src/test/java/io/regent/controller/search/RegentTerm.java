@@ -1,5 +1,6 @@
 package io.regent.controller.search;
 
+import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.decision.BrokerQuery;
 import io.regent.controller.core.decision.ControllerSettings;
@@ -74,7 +75,7 @@ record RegentTerm(Controller controller, ClusterImage image, List<BrokerQuery> q
                 .step(new Event.ClusterLoaded(
                         loaded,
                         new TreeMap<>(),
-                        new StoredHistory(known, Operations.NONE, true),
+                        new StoredHistory(known, Operations.NONE, EpochFloors.NONE, true),
                         Optional.of(ProtocolLevel.NEWEST)));
     }
 

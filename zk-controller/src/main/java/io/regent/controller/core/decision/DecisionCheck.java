@@ -29,8 +29,9 @@ public final class DecisionCheck {
             Optional<TopicImage> after = delta.after().topic(name);
             if (after.isPresent()) {
                 Optional<TopicImage> before = delta.before().topic(name).filter(topic -> isSame(topic, after.get()));
+int floor = delta.after().epochFloors().of(name);
                 delta.partitions().forEachOf(name, number -> {
-                    String violation = violation(before, after.get(), number);
+                    String violation = violation(before, after.get(), number, floor);
                     if (!violation.isEmpty()) {
                         violations.put(new PartitionId(name, number), violation);
                     }
@@ -41,7 +42,7 @@ public final class DecisionCheck {
     }
 
     /**
-     * Whether both are the same topic. False for a new topic of the same name, whose leader epochs start over. A topic
+     * Whether both are the same topic. False for a new topic of the same name, whose leader epochs start at its floor. A topic
      * may be given its first id.
      */
     private static boolean isSame(TopicImage before, TopicImage after) {
@@ -50,13 +51,13 @@ public final class DecisionCheck {
     }
 
     /** Describes the partition's violation, or returns an empty string if there is none. */
-    private static String violation(Optional<TopicImage> topicBefore, TopicImage topic, int partition) {
+    private static String violation(Optional<TopicImage> topicBefore, TopicImage topic, int partition, int epochFloor) {
         PartitionState before = ZnodeChanges.stateIn(topicBefore, partition);
         PartitionState after = topic.state(partition);
         if (after.equals(before) || !after.exists()) {
             return "";
         }
-        int rise = after.leaderEpoch() - before.leaderEpoch();
+        int rise = after.leaderEpoch() - (before.exists() ? before.leaderEpoch() : epochFloor - 1);
         if (rise != 1 && (rise != 0 || after.leader() != before.leader())) {
             return "leader epoch " + before.leaderEpoch() + " of leader " + before.leader() + " is followed by "
                     + after.leaderEpoch() + " of leader " + after.leader();

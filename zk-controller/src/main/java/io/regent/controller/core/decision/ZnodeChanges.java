@@ -1,5 +1,7 @@
 package io.regent.controller.core.decision;
 
+import io.regent.metadata.znode.EpochFloorsZnode;
+import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.event.ReadZnode;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterDelta;
@@ -122,6 +124,13 @@ public final class ZnodeChanges {
         }
         return writes;
     }
+
+/** Stores the changed epoch floors. This write precedes the deletion of the states from which they are derived. */
+static List<Write> ofEpochFloors(ClusterDelta delta) {
+EpochFloors floors = delta.after().epochFloors();
+return delta.after().storesHistory() && !floors.equals(delta.before().epochFloors())
+? List.of(new Write.Put(EpochFloorsZnode.PATH, EpochFloorsZnode.encode(floors))) : List.of();
+}
 
     /** The write that updates {@code /admin/reassign_partitions}; none if the znode is up to date. */
     static List<Write> ofRequests(ClusterDelta delta) {

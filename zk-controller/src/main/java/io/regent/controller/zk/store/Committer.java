@@ -1,5 +1,6 @@
 package io.regent.controller.zk.store;
 
+import io.regent.metadata.znode.EpochFloorsZnode;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.port.StoreEvent;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * OPENING to
  *   WRITING     when the counter is read, or found unusable
  * WRITING to
- *   WRITING     when this node may not raise the counter: the multis are sent again without it
+ *   WRITING     when this node may not write the counter or the epoch floors: the multis are sent again without that
  *   IN_DOUBT    when a reply is lost; the replies to all calls made so far are ignored from then on
  * IN_DOUBT to
  *   WRITING     when the counter is read again: counted multis are confirmed, and the others are sent again
@@ -80,6 +81,12 @@ final class Committer {
     /** The number of writes requested since the committer was last idle. */
     private int writesInARow;
 
+/**
+ * Whether writes of {@link EpochFloorsZnode} are sent. A topic must be deletable without the right to them. They need
+ * the counter, without which the multis behind a refused one would overtake it.
+ */
+private boolean storesEpochFloors;
+
     private boolean expanding;
     private String failure = "";
 
@@ -104,6 +111,7 @@ final class Committer {
                     CommitCounter.open(handle, term),
                     opened -> {
                         counter = opened;
+storesEpochFloors = opened.isPresent();
                         state = State.WRITING;
                     },
                     lost -> Retry.schedule(session, this::open));
@@ -159,7 +167,7 @@ final class Committer {
             listener.accept(new StoreEvent.CommitFailed(term, waiting.remove().ticket(), failure));
         }
         while (state == State.WRITING && !expanding && unconfirmed.size() < maxInFlight && !waiting.isEmpty()) {
-            begin(waiting.getFirst().writes());
+            begin(waiting.getFirst().writes().stream().filter(write -> isWritable(write.path())).toList());
         }
     }
 
@@ -211,7 +219,14 @@ final class Committer {
         if (refusal.outcomeUnknown()) {
             doubt(refusal);
         } else if (refusal.is(Code.NOAUTH) && refusal.path().equals(CommitCountZnode.PATH)) {
-            continueUncounted(refusal);
+CommitCounter.warnUnusable(term, refusal);
+counter = Optional.empty();
+storesEpochFloors = false;
+resendWritable();
+} else if (refusal.is(Code.NOAUTH) && refusal.path().equals(EpochFloorsZnode.PATH)) {
+LOG.warn("[{}] cannot write {}, so consumers may skip records of a deleted topic that a later controller creates again: {}", term, EpochFloorsZnode.PATH, refusal.getMessage());
+storesEpochFloors = false;
+resendWritable();
         } else {
             failOldest(describe(refusal), isCollision(refusal));
         }
@@ -221,20 +236,22 @@ final class Committer {
      * No unconfirmed multi can take effect as it was sent, since each expects the version that the refused one would
      * have left.
      */
-    private void continueUncounted(ZkFailure refusal) {
-        CommitCounter.warnUnusable(term, refusal);
-        counter = Optional.empty();
+    private void resendWritable() {
         round++;
         expanding = false;
         List<Multi> refused = List.copyOf(unconfirmed);
         unconfirmed.clear();
         for (Multi multi : refused) {
             List<Op> ops = multi.ops().stream()
-                    .filter(op -> !op.getPath().equals(CommitCountZnode.PATH))
+                    .filter(op -> isWritable(op.getPath()))
                     .toList();
             send(new Multi(multi.commit(), ops, multi.endsCommit()));
         }
     }
+
+private boolean isWritable(String path) {
+return (counter.isPresent() || !path.equals(CommitCountZnode.PATH)) && (storesEpochFloors || !path.equals(EpochFloorsZnode.PATH));
+}
 
     private void doubt(ZkFailure cause) {
         boolean canFindOut = unconfirmed.isEmpty()

@@ -1,5 +1,7 @@
 package io.regent.controller.zk.store;
 
+import io.regent.metadata.znode.EpochFloorsZnode;
+import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.zk.registry.TermSeries;
@@ -33,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the known brokers and the progress of the plan for a term that has just begun. Only the active controller
+ * Reads the known brokers, the epoch floors and the progress of the plan for a term that has just begun. Only the active controller
  * writes them, so standbys need not watch them. In a healthy cluster this takes one round trip. Session's thread only.
  */
 record HistoryLoader(ZkHandle handle, int maxInFlight) {
@@ -65,7 +67,7 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
             Supplier<CompletableFuture<Boolean>> ifRootsAreMissing,
             BiFunction<KnownBrokers, Integer, CompletableFuture<KnownBrokers>> inherited) {
         CompletableFuture<List<Optional<Znode>>> roots = handle.readAll(
-                Stream.concat(ROOTS.stream(), OPERATIONS.stream()).toList());
+                Stream.of(ROOTS, OPERATIONS, List.of(EpochFloorsZnode.PATH)).flatMap(List::stream).toList());
         return roots.thenCompose(read -> {
             CompletableFuture<Boolean> isWritable =
                     read.subList(0, ROOTS.size()).stream().allMatch(Optional::isPresent)
@@ -75,7 +77,7 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
                     knownBrokers(read.get(0)), read.get(1).map(Znode::version).orElse(0));
             return CompletableFuture.allOf(isWritable, known)
                     .thenApply(done -> new StoredHistory(
-                            known.join(), operations(read.subList(ROOTS.size(), read.size())), isWritable.join()));
+                            known.join(), operations(read.subList(ROOTS.size(), read.size() - 1)), epochFloors(read.getLast()), isWritable.join()));
         });
     }
 
@@ -120,6 +122,10 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
     private static KnownBrokers knownBrokers(Optional<Znode> znode) {
         return decoded(znode, found -> KnownBrokersZnode.decode(found.data())).orElse(KnownBrokers.NONE);
     }
+
+private static EpochFloors epochFloors(Optional<Znode> znode) {
+return decoded(znode, found -> EpochFloorsZnode.decode(found.data())).orElse(EpochFloors.NONE);
+}
 
     /** Without its progress a plan begins again, and finds the moves that are done. */
     private static Operations operations(List<Optional<Znode>> read) {

@@ -1,5 +1,6 @@
 package io.regent.controller.sim.check;
 
+import io.regent.metadata.znode.EpochFloorsZnode;
 import io.regent.controller.core.event.ControllerRequests.TopicRef;
 import io.regent.controller.sim.zookeeper.SimTree;
 import io.regent.controller.sim.zookeeper.SimZooKeeper;
@@ -350,7 +351,7 @@ public final class SafetyChecks {
                 || path.startsWith("/config/topics/")
                 || path.startsWith("/config/brokers/")
                 || path.equals(PlanProgressZnode.PATH)
-                || path.equals(FormerOrdersZnode.PATH)
+                || path.equals(FormerOrdersZnode.PATH) || path.equals(EpochFloorsZnode.PATH)
                 || path.equals(ThrottlesZnode.PATH);
     }
 

@@ -40,11 +40,13 @@ class RecreatedTopicTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         cluster = new TestCluster(dir);
-        broker = cluster.start(1, Map.of(
-                "auto.create.topics.enable", "false",
-                "group.initial.rebalance.delay.ms", "0",
-                "offsets.topic.num.partitions", "1",
-                "offsets.topic.replication.factor", "1"));
+        broker = cluster.start(
+                1,
+                Map.of(
+                        "auto.create.topics.enable", "false",
+                        "group.initial.rebalance.delay.ms", "0",
+                        "offsets.topic.num.partitions", "1",
+                        "offsets.topic.replication.factor", "1"));
     }
 
     @Test
@@ -81,7 +83,9 @@ class RecreatedTopicTest {
 
     private List<String> createAndWrite(String topic, int count) throws Exception {
         admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
-        List<String> values = IntStream.rangeClosed(1, count).mapToObj(i -> i + " of " + count).toList();
+        List<String> values = IntStream.rangeClosed(1, count)
+                .mapToObj(i -> i + " of " + count)
+                .toList();
         for (String value : values) {
             producer.send(new ProducerRecord<>(topic, value)).get();
         }
@@ -90,8 +94,15 @@ class RecreatedTopicTest {
 
     private static KafkaConsumer<String, String> subscribe(String topic) {
         KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", TestCluster.address(broker), "group.id", topic, "auto.offset.reset", "earliest"),
-                new StringDeserializer(), new StringDeserializer());
+                Map.of(
+                        "bootstrap.servers",
+                        TestCluster.address(broker),
+                        "group.id",
+                        topic,
+                        "auto.offset.reset",
+                        "earliest"),
+                new StringDeserializer(),
+                new StringDeserializer());
         consumer.subscribe(List.of(topic));
         return consumer;
     }

@@ -368,8 +368,8 @@ public final class ClusterImage {
     }
 
     public EpochFloors epochFloors() {
- return ledger.epochFloors();
-}
+        return ledger.epochFloors();
+    }
 
     public BrokerMarks marks() {
         return operations().marks();

@@ -24,7 +24,8 @@ record ClusterWideState(
         long producerIdFloor,
         ZnodeCopy<FinalizedFeatures> features,
         ProtocolLevel protocol,
-        Operations operations, EpochFloors epochFloors) {
+        Operations operations,
+        EpochFloors epochFloors) {
 
     static final ClusterWideState EMPTY = new ClusterWideState(
             HashTreePMap.empty(),
@@ -34,5 +35,6 @@ record ClusterWideState(
             0,
             ZnodeCopy.absent(),
             ProtocolLevel.NEWEST,
-            Operations.NONE, EpochFloors.NONE);
+            Operations.NONE,
+            EpochFloors.NONE);
 }

@@ -60,7 +60,7 @@ public final class ImageEditor {
     private ZnodeCopy<FinalizedFeatures> features;
     private ProtocolLevel protocol;
     private Operations operations;
-private EpochFloors epochFloors;
+    private EpochFloors epochFloors;
 
     private KnownBrokers knownBrokers;
     private boolean isStored;
@@ -114,7 +114,7 @@ private EpochFloors epochFloors;
         this.features = base.ledger.features();
         this.protocol = base.ledger.protocol();
         this.operations = base.ledger.operations();
-this.epochFloors = base.ledger.epochFloors();
+        this.epochFloors = base.ledger.epochFloors();
 
         this.knownBrokers = base.knowledge.knownBrokers();
         this.isStored = base.knowledge.isStored();
@@ -439,15 +439,15 @@ this.epochFloors = base.ledger.epochFloors();
         return operations;
     }
 
-public ImageEditor setEpochFloors(EpochFloors floors) {
-epochFloors = floors;
-return this;
-}
+    public ImageEditor setEpochFloors(EpochFloors floors) {
+        epochFloors = floors;
+        return this;
+    }
 
-/** The first leader epochs of new partitions, edits included. */
-public EpochFloors epochFloors() {
-return epochFloors;
-}
+    /** The first leader epochs of new partitions, edits included. */
+    public EpochFloors epochFloors() {
+        return epochFloors;
+    }
 
     /** Whether the topic's deletion was requested, edits included. */
     public boolean isBeingDeleted(String topic) {
@@ -516,7 +516,8 @@ return epochFloors;
                         producerIdFloor,
                         features,
                         protocol,
-                     operations, epochFloors),
+                        operations,
+                        epochFloors),
                 suspected,
                 shuttingDown,
                 offlineReplicas,

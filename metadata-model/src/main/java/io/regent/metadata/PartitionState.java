@@ -34,11 +34,11 @@ public record PartitionState(
     /** The first state of a new partition, with the version of a znode that was just created. */
     public static PartitionState first(int leader, Replicas isr, int controllerEpoch) {
         return first(leader, 0, isr, controllerEpoch);
-}
+    }
 
-/** The first state of a new partition that begins at this leader epoch: see {@link EpochFloors}. */
-public static PartitionState first(int leader, int leaderEpoch, Replicas isr, int controllerEpoch) {
-return new PartitionState(leader, leaderEpoch, isr, LeaderRecovery.RECOVERED, controllerEpoch, 0);
+    /** The first state of a new partition that begins at this leader epoch: see {@link EpochFloors}. */
+    public static PartitionState first(int leader, int leaderEpoch, Replicas isr, int controllerEpoch) {
+        return new PartitionState(leader, leaderEpoch, isr, LeaderRecovery.RECOVERED, controllerEpoch, 0);
     }
 
     /** Whether the state znode exists and is readable. */

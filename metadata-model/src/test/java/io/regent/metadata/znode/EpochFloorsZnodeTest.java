@@ -24,12 +24,17 @@ class EpochFloorsZnodeTest {
 
         floors = reloaded(floors.above(topic("t0", 1))).above(topic("last", 0));
 
-        assertThat(floors.byTopic()).hasSize(EpochFloors.MAX_TOPICS).containsEntry("t0", 2).containsKey("last").doesNotContainKey("t1");
+        assertThat(floors.byTopic())
+                .hasSize(EpochFloors.MAX_TOPICS)
+                .containsEntry("t0", 2)
+                .containsKey("last")
+                .doesNotContainKey("t1");
     }
 
     @Test
     void aFloorNeitherFallsNorOverflows() throws Exception {
-        EpochFloors floors = EpochFloors.NONE.above(topic("t", Integer.MAX_VALUE)).above(topic("t", 3));
+        EpochFloors floors =
+                EpochFloors.NONE.above(topic("t", Integer.MAX_VALUE)).above(topic("t", 3));
 
         assertThat(reloaded(floors).of("t")).isEqualTo(EpochFloors.MAX_EPOCH);
     }
@@ -39,8 +44,10 @@ class EpochFloorsZnodeTest {
         String stored = "{\"version\":1,\"topics\":{\"orders\":3}}";
 
         assertThat(EpochFloorsZnode.decode(stored.getBytes(UTF_8)).of("orders")).isEqualTo(3);
-        assertThatThrownBy(() -> EpochFloorsZnode.decode(stored.replace("3", "-3").getBytes(UTF_8)))
-                .isInstanceOf(BadZnodeException.class).hasMessageContaining("'orders' is -3");
+        assertThatThrownBy(
+                        () -> EpochFloorsZnode.decode(stored.replace("3", "-3").getBytes(UTF_8)))
+                .isInstanceOf(BadZnodeException.class)
+                .hasMessageContaining("'orders' is -3");
     }
 
     private static EpochFloors reloaded(EpochFloors floors) throws BadZnodeException {
@@ -48,7 +55,12 @@ class EpochFloorsZnodeTest {
     }
 
     private static TopicImage topic(String name, int leaderEpoch) {
-        return TopicImage.of(name, TopicId.NONE, Map.of(), 0, new Assignment[] {Assignment.of(Replicas.of(1))},
+        return TopicImage.of(
+                name,
+                TopicId.NONE,
+                Map.of(),
+                0,
+                new Assignment[] {Assignment.of(Replicas.of(1))},
                 new PartitionState[] {PartitionState.first(1, leaderEpoch, Replicas.of(1), 1)});
     }
 }

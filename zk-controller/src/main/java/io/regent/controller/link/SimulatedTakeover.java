@@ -2,7 +2,6 @@ package io.regent.controller.link;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.decision.Commit;
 import io.regent.controller.core.decision.ControllerSettings;
@@ -23,6 +22,7 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.EpochFloors;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.Operations;

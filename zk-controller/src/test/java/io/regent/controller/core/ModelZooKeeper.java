@@ -2,8 +2,6 @@ package io.regent.controller.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.metadata.znode.EpochFloorsZnode;
-import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.decision.Throttles;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.core.event.Event;
@@ -11,6 +9,7 @@ import io.regent.controller.core.event.StoredHistory;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.EpochFloors;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionId;
@@ -24,6 +23,7 @@ import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
+import io.regent.metadata.znode.EpochFloorsZnode;
 import io.regent.metadata.znode.FeatureZnode;
 import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
@@ -295,7 +295,7 @@ public final class ModelZooKeeper {
         assertThat(image.producerIds()).as("producer ids as loaded").isEqualTo(loaded.producerIds());
         assertThat(image.features()).as("features as loaded").isEqualTo(loaded.features());
         assertThat(image.knownBrokers()).as("known brokers as loaded").isEqualTo(loaded.knownBrokers());
-assertThat(image.epochFloors()).as("epoch floors as loaded").isEqualTo(loaded.epochFloors());
+        assertThat(image.epochFloors()).as("epoch floors as loaded").isEqualTo(loaded.epochFloors());
         assertThat(image.operations()).as("plan and marks as loaded").isEqualTo(loaded.operations());
     }
 
@@ -332,7 +332,9 @@ assertThat(image.epochFloors()).as("epoch floors as loaded").isEqualTo(loaded.ep
                                             ? FormerOrdersZnode.decode(nodes.get(FormerOrdersZnode.PATH)
                                                     .data())
                                             : new TreeMap<>()),
-copy(EpochFloorsZnode.PATH, EpochFloorsZnode::decode).content().orElse(EpochFloors.NONE),
+                    copy(EpochFloorsZnode.PATH, EpochFloorsZnode::decode)
+                            .content()
+                            .orElse(EpochFloors.NONE),
                     true);
         } catch (BadZnodeException e) {
             throw new AssertionError(e);

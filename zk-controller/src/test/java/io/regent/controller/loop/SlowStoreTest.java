@@ -4,7 +4,6 @@ import static io.regent.controller.core.GivenBrokers.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
@@ -16,6 +15,7 @@ import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.EpochFloors;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.Operations;

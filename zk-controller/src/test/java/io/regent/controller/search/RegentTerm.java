@@ -1,6 +1,5 @@
 package io.regent.controller.search;
 
-import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.decision.BrokerQuery;
 import io.regent.controller.core.decision.ControllerSettings;
@@ -12,6 +11,7 @@ import io.regent.controller.core.event.StoredHistory;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.EpochFloors;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.MinIsrOverrides;

@@ -69,7 +69,7 @@ public final class Commits implements Iterator<Commit> {
                         Stream.<Runnable>of(() -> add(List.of(), notifications.controllerAndBrokers())),
                         Stream.<Runnable>of(() -> put(ZnodeChanges.ofKnownBrokersExcept(restarted, delta))),
                         Stream.<Runnable>of(() -> add(ZnodeChanges.ofFormerOrders(delta), notifications.none())),
-Stream.<Runnable>of(() -> add(ZnodeChanges.ofEpochFloors(delta), notifications.none())),
+                        Stream.<Runnable>of(() -> add(ZnodeChanges.ofEpochFloors(delta), notifications.none())),
                         topics(COORDINATOR_TOPICS::contains),
                         topics(isOrdinary.and(isIdle.negate())),
                         defersSome

@@ -1,6 +1,5 @@
 package io.regent.controller.core.decision;
 
-import io.regent.metadata.TopicImage;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Handover;
 import io.regent.controller.core.event.ReadZnode;
@@ -17,6 +16,7 @@ import io.regent.metadata.PartitionSet;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.RequestedReassignments;
+import io.regent.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -80,7 +80,8 @@ public final class DecisionBuilder {
         PartitionState before = editor.base().state(partition);
         PartitionState after = before.exists()
                 ? before.elect(result.leader(), result.isr(), result.recovery(), term.epoch())
-                : PartitionState.first(result.leader(), editor.epochFloors().of(partition.topic()), result.isr(), term.epoch());
+                : PartitionState.first(
+                        result.leader(), editor.epochFloors().of(partition.topic()), result.isr(), term.epoch());
         editor.setState(partition, after);
         if (after.hasLeader()) {
             endComparison(partition);
@@ -107,13 +108,13 @@ public final class DecisionBuilder {
         elect(partition, new ElectedLeader(state.leader(), state.isr(), state.recovery(), reason));
     }
 
-/** Makes later topics of this name begin above the leader epochs of this deleted one. */
-public void raiseEpochFloor(TopicImage deleted) {
-// The leader epochs of these topics are the coordinators' epochs, which stay as in Kafka.
-if (!Commits.COORDINATOR_TOPICS.contains(deleted.name())) {
-editor.setEpochFloors(editor.epochFloors().above(deleted));
-}
-}
+    /** Makes later topics of this name begin above the leader epochs of this deleted one. */
+    public void raiseEpochFloor(TopicImage deleted) {
+        // The leader epochs of these topics are the coordinators' epochs, which stay as in Kafka.
+        if (!Commits.COORDINATOR_TOPICS.contains(deleted.name())) {
+            editor.setEpochFloors(editor.epochFloors().above(deleted));
+        }
+    }
 
     /** Replaces the known brokers, as those of this term. */
     public void setKnownBrokers(SortedMap<Integer, KnownBrokers.Entry> entries) {

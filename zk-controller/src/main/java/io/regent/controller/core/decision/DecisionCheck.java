@@ -29,7 +29,7 @@ public final class DecisionCheck {
             Optional<TopicImage> after = delta.after().topic(name);
             if (after.isPresent()) {
                 Optional<TopicImage> before = delta.before().topic(name).filter(topic -> isSame(topic, after.get()));
-int floor = delta.after().epochFloors().of(name);
+                int floor = delta.after().epochFloors().of(name);
                 delta.partitions().forEachOf(name, number -> {
                     String violation = violation(before, after.get(), number, floor);
                     if (!violation.isEmpty()) {
@@ -42,8 +42,8 @@ int floor = delta.after().epochFloors().of(name);
     }
 
     /**
-     * Whether both are the same topic. False for a new topic of the same name, whose leader epochs start at its floor. A topic
-     * may be given its first id.
+     * Whether both are the same topic. False for a new topic of the same name, whose leader epochs start at its floor.
+     * A topic may be given its first id.
      */
     private static boolean isSame(TopicImage before, TopicImage after) {
         TopicId id = before.id();

@@ -1,10 +1,9 @@
 package io.regent.controller.core.decision;
 
-import io.regent.metadata.znode.EpochFloorsZnode;
-import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.event.ReadZnode;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterDelta;
+import io.regent.metadata.EpochFloors;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Operations;
 import io.regent.metadata.PartitionId;
@@ -17,6 +16,7 @@ import io.regent.metadata.TopicImage;
 import io.regent.metadata.ZnodeCopy;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
+import io.regent.metadata.znode.EpochFloorsZnode;
 import io.regent.metadata.znode.FeatureZnode;
 import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
@@ -125,12 +125,13 @@ public final class ZnodeChanges {
         return writes;
     }
 
-/** Stores the changed epoch floors. This write precedes the deletion of the states from which they are derived. */
-static List<Write> ofEpochFloors(ClusterDelta delta) {
-EpochFloors floors = delta.after().epochFloors();
-return delta.after().storesHistory() && !floors.equals(delta.before().epochFloors())
-? List.of(new Write.Put(EpochFloorsZnode.PATH, EpochFloorsZnode.encode(floors))) : List.of();
-}
+    /** Stores the changed epoch floors. This write precedes the deletion of the states from which they are derived. */
+    static List<Write> ofEpochFloors(ClusterDelta delta) {
+        EpochFloors floors = delta.after().epochFloors();
+        return delta.after().storesHistory() && !floors.equals(delta.before().epochFloors())
+                ? List.of(new Write.Put(EpochFloorsZnode.PATH, EpochFloorsZnode.encode(floors)))
+                : List.of();
+    }
 
     /** The write that updates {@code /admin/reassign_partitions}; none if the znode is up to date. */
     static List<Write> ofRequests(ClusterDelta delta) {

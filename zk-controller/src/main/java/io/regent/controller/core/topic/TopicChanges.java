@@ -44,9 +44,9 @@ public record TopicChanges(ControllerSettings settings, Term term, MisplacedRepl
                             + " was re-created by another ZooKeeper client during its deletion; the new topic is kept."
                             + " To delete it too, request the deletion again");
                 });
-event.topics().stream()
-.filter(seen -> kind(now, seen) == Kind.REPLACED || kind(now, seen) == Kind.GONE)
-.forEach(seen -> builder.raiseEpochFloor(now.topic(seen.name()).orElseThrow()));
+        event.topics().stream()
+                .filter(seen -> kind(now, seen) == Kind.REPLACED || kind(now, seen) == Kind.GONE)
+                .forEach(seen -> builder.raiseEpochFloor(now.topic(seen.name()).orElseThrow()));
         PartitionStateDecider decider = new PartitionStateDecider(builder, settings);
         event.topics().forEach(seen -> decide(builder, decider, now, seen));
         return builder.build();

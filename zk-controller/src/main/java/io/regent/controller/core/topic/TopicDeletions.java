@@ -165,7 +165,7 @@ public record TopicDeletions(ControllerSettings settings, Term term) {
     }
 
     private static void end(DecisionBuilder builder, TopicImage topic, TopicDeletion progress) {
-builder.raiseEpochFloor(topic);
+        builder.raiseEpochFloor(topic);
         builder.edit().removeTopic(topic.name()).putDeletion(topic.name(), progress.done(topic.id()));
     }
 

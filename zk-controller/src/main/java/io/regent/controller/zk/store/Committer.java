@@ -1,11 +1,11 @@
 package io.regent.controller.zk.store;
 
-import io.regent.metadata.znode.EpochFloorsZnode;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.znode.CommitCountZnode;
 import io.regent.metadata.znode.ControllerEpochZnode;
+import io.regent.metadata.znode.EpochFloorsZnode;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.Retry;
 import io.regent.zk.client.ZkFailure;
@@ -81,11 +81,11 @@ final class Committer {
     /** The number of writes requested since the committer was last idle. */
     private int writesInARow;
 
-/**
- * Whether writes of {@link EpochFloorsZnode} are sent. A topic must be deletable without the right to them. They need
- * the counter, without which the multis behind a refused one would overtake it.
- */
-private boolean storesEpochFloors;
+    /**
+     * Whether writes of {@link EpochFloorsZnode} are sent. A topic must be deletable without the right to them. They
+     * need the counter, without which the multis behind a refused one would overtake it.
+     */
+    private boolean storesEpochFloors;
 
     private boolean expanding;
     private String failure = "";
@@ -111,7 +111,7 @@ private boolean storesEpochFloors;
                     CommitCounter.open(handle, term),
                     opened -> {
                         counter = opened;
-storesEpochFloors = opened.isPresent();
+                        storesEpochFloors = opened.isPresent();
                         state = State.WRITING;
                     },
                     lost -> Retry.schedule(session, this::open));
@@ -167,7 +167,9 @@ storesEpochFloors = opened.isPresent();
             listener.accept(new StoreEvent.CommitFailed(term, waiting.remove().ticket(), failure));
         }
         while (state == State.WRITING && !expanding && unconfirmed.size() < maxInFlight && !waiting.isEmpty()) {
-            begin(waiting.getFirst().writes().stream().filter(write -> isWritable(write.path())).toList());
+            begin(waiting.getFirst().writes().stream()
+                    .filter(write -> isWritable(write.path()))
+                    .toList());
         }
     }
 
@@ -219,14 +221,18 @@ storesEpochFloors = opened.isPresent();
         if (refusal.outcomeUnknown()) {
             doubt(refusal);
         } else if (refusal.is(Code.NOAUTH) && refusal.path().equals(CommitCountZnode.PATH)) {
-CommitCounter.warnUnusable(term, refusal);
-counter = Optional.empty();
-storesEpochFloors = false;
-resendWritable();
-} else if (refusal.is(Code.NOAUTH) && refusal.path().equals(EpochFloorsZnode.PATH)) {
-LOG.warn("[{}] cannot write {}, so consumers may skip records of a deleted topic that a later controller creates again: {}", term, EpochFloorsZnode.PATH, refusal.getMessage());
-storesEpochFloors = false;
-resendWritable();
+            CommitCounter.warnUnusable(term, refusal);
+            counter = Optional.empty();
+            storesEpochFloors = false;
+            resendWritable();
+        } else if (refusal.is(Code.NOAUTH) && refusal.path().equals(EpochFloorsZnode.PATH)) {
+            LOG.warn(
+                    "[{}] cannot write {}, so consumers may skip records of a deleted topic that a later controller creates again: {}",
+                    term,
+                    EpochFloorsZnode.PATH,
+                    refusal.getMessage());
+            storesEpochFloors = false;
+            resendWritable();
         } else {
             failOldest(describe(refusal), isCollision(refusal));
         }
@@ -242,16 +248,16 @@ resendWritable();
         List<Multi> refused = List.copyOf(unconfirmed);
         unconfirmed.clear();
         for (Multi multi : refused) {
-            List<Op> ops = multi.ops().stream()
-                    .filter(op -> isWritable(op.getPath()))
-                    .toList();
+            List<Op> ops =
+                    multi.ops().stream().filter(op -> isWritable(op.getPath())).toList();
             send(new Multi(multi.commit(), ops, multi.endsCommit()));
         }
     }
 
-private boolean isWritable(String path) {
-return (counter.isPresent() || !path.equals(CommitCountZnode.PATH)) && (storesEpochFloors || !path.equals(EpochFloorsZnode.PATH));
-}
+    private boolean isWritable(String path) {
+        return (counter.isPresent() || !path.equals(CommitCountZnode.PATH))
+                && (storesEpochFloors || !path.equals(EpochFloorsZnode.PATH));
+    }
 
     private void doubt(ZkFailure cause) {
         boolean canFindOut = unconfirmed.isEmpty()

@@ -1,15 +1,15 @@
 package io.regent.controller.zk.store;
 
-import io.regent.metadata.znode.EpochFloorsZnode;
-import io.regent.metadata.EpochFloors;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.zk.registry.TermSeries;
+import io.regent.metadata.EpochFloors;
 import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Operations;
 import io.regent.metadata.PlanProgress;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
+import io.regent.metadata.znode.EpochFloorsZnode;
 import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.ObsoleteClaimsZnode;
@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the known brokers, the epoch floors and the progress of the plan for a term that has just begun. Only the active controller
- * writes them, so standbys need not watch them. In a healthy cluster this takes one round trip. Session's thread only.
+ * Reads the known brokers, the epoch floors and the progress of the plan for a term that has just begun. Only the
+ * active controller writes them, so standbys need not watch them. In a healthy cluster this takes one round trip.
+ * Session's thread only.
  */
 record HistoryLoader(ZkHandle handle, int maxInFlight) {
 
@@ -66,8 +67,10 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
     private CompletableFuture<StoredHistory> load(
             Supplier<CompletableFuture<Boolean>> ifRootsAreMissing,
             BiFunction<KnownBrokers, Integer, CompletableFuture<KnownBrokers>> inherited) {
-        CompletableFuture<List<Optional<Znode>>> roots = handle.readAll(
-                Stream.of(ROOTS, OPERATIONS, List.of(EpochFloorsZnode.PATH)).flatMap(List::stream).toList());
+        CompletableFuture<List<Optional<Znode>>> roots =
+                handle.readAll(Stream.of(ROOTS, OPERATIONS, List.of(EpochFloorsZnode.PATH))
+                        .flatMap(List::stream)
+                        .toList());
         return roots.thenCompose(read -> {
             CompletableFuture<Boolean> isWritable =
                     read.subList(0, ROOTS.size()).stream().allMatch(Optional::isPresent)
@@ -77,7 +80,10 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
                     knownBrokers(read.get(0)), read.get(1).map(Znode::version).orElse(0));
             return CompletableFuture.allOf(isWritable, known)
                     .thenApply(done -> new StoredHistory(
-                            known.join(), operations(read.subList(ROOTS.size(), read.size() - 1)), epochFloors(read.getLast()), isWritable.join()));
+                            known.join(),
+                            operations(read.subList(ROOTS.size(), read.size() - 1)),
+                            epochFloors(read.getLast()),
+                            isWritable.join()));
         });
     }
 
@@ -123,9 +129,9 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
         return decoded(znode, found -> KnownBrokersZnode.decode(found.data())).orElse(KnownBrokers.NONE);
     }
 
-private static EpochFloors epochFloors(Optional<Znode> znode) {
-return decoded(znode, found -> EpochFloorsZnode.decode(found.data())).orElse(EpochFloors.NONE);
-}
+    private static EpochFloors epochFloors(Optional<Znode> znode) {
+        return decoded(znode, found -> EpochFloorsZnode.decode(found.data())).orElse(EpochFloors.NONE);
+    }
 
     /** Without its progress a plan begins again, and finds the moves that are done. */
     private static Operations operations(List<Optional<Znode>> read) {

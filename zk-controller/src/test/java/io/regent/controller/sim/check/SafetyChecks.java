@@ -1,6 +1,5 @@
 package io.regent.controller.sim.check;
 
-import io.regent.metadata.znode.EpochFloorsZnode;
 import io.regent.controller.core.event.ControllerRequests.TopicRef;
 import io.regent.controller.sim.zookeeper.SimTree;
 import io.regent.controller.sim.zookeeper.SimZooKeeper;
@@ -12,6 +11,7 @@ import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.DeleteTopicsZnode;
+import io.regent.metadata.znode.EpochFloorsZnode;
 import io.regent.metadata.znode.FormerOrdersZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.PlanProgressZnode;
@@ -351,7 +351,8 @@ public final class SafetyChecks {
                 || path.startsWith("/config/topics/")
                 || path.startsWith("/config/brokers/")
                 || path.equals(PlanProgressZnode.PATH)
-                || path.equals(FormerOrdersZnode.PATH) || path.equals(EpochFloorsZnode.PATH)
+                || path.equals(FormerOrdersZnode.PATH)
+                || path.equals(EpochFloorsZnode.PATH)
                 || path.equals(ThrottlesZnode.PATH);
     }
 

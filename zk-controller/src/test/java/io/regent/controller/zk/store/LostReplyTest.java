@@ -3,21 +3,21 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.Map;
-import io.regent.metadata.EpochFloors;
-import io.regent.metadata.znode.EpochFloorsZnode;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.port.StoreEvent;
 import io.regent.controller.zk.registry.BrokerRegistrar;
+import io.regent.metadata.EpochFloors;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.CommitCountZnode;
+import io.regent.metadata.znode.EpochFloorsZnode;
 import io.regent.zk.client.ZkFixture;
 import io.regent.zk.client.ZooKeeperSession;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.zookeeper.ZooDefs;
@@ -184,36 +184,39 @@ class LostReplyTest extends LossyStore {
         assertThat(zk.exists("/v")).isTrue();
     }
 
-@Test
-void aTermThatMayOnlyReadTheEpochFloorsWritesAllElseOnce() throws Exception {
-zk.create("/t", "old");
-zk.create("/regent", null);
-zk.create(EpochFloorsZnode.PATH, null);
-zk.admin.setACL(EpochFloorsZnode.PATH, ZooDefs.Ids.READ_ACL_UNSAFE, -1);
-Term term = win();
-List<Write> floors = List.of(new Write.Put(EpochFloorsZnode.PATH, ZkFixture.bytes("new")));
+    @Test
+    void aTermThatMayOnlyReadTheEpochFloorsWritesAllElseOnce() throws Exception {
+        zk.create("/t", "old");
+        zk.create("/regent", null);
+        zk.create(EpochFloorsZnode.PATH, null);
+        zk.admin.setACL(EpochFloorsZnode.PATH, ZooDefs.Ids.READ_ACL_UNSAFE, -1);
+        Term term = win();
+        List<Write> floors = List.of(new Write.Put(EpochFloorsZnode.PATH, ZkFixture.bytes("new")));
 
-store.commit(term, 0, floors);
-store.commit(term, 1, List.of(new Write.Set("/t", ZkFixture.bytes("new"), Write.ANY_VERSION)));
-store.commit(term, 2, floors);
+        store.commit(term, 0, floors);
+        store.commit(term, 1, List.of(new Write.Set("/t", ZkFixture.bytes("new"), Write.ANY_VERSION)));
+        store.commit(term, 2, floors);
 
-probe.awaitEvent(StoreEvent.Committed.class, committed -> committed.ticket() == 2);
-assertThat(probe.all(StoreEvent.Committed.class)).extracting(StoreEvent.Committed::ticket).containsExactly(0L, 1L, 2L);
-assertThat(zk.stat("/t").getVersion()).isEqualTo(1);
-}
+        probe.awaitEvent(StoreEvent.Committed.class, committed -> committed.ticket() == 2);
+        assertThat(probe.all(StoreEvent.Committed.class))
+                .extracting(StoreEvent.Committed::ticket)
+                .containsExactly(0L, 1L, 2L);
+        assertThat(zk.stat("/t").getVersion()).isEqualTo(1);
+    }
 
-@Test
-void theNextTermLoadsTheEpochFloors() {
-Term term = winAndWrite();
-EpochFloors floors = new EpochFloors(Map.of("orders", 3));
-store.commit(term, 7, List.of(new Write.Put(EpochFloorsZnode.PATH, EpochFloorsZnode.encode(floors))));
-probe.awaitEvent(StoreEvent.Committed.class, committed -> committed.ticket() == 7);
+    @Test
+    void theNextTermLoadsTheEpochFloors() {
+        Term term = winAndWrite();
+        EpochFloors floors = new EpochFloors(Map.of("orders", 3));
+        store.commit(term, 7, List.of(new Write.Put(EpochFloorsZnode.PATH, EpochFloorsZnode.encode(floors))));
+        probe.awaitEvent(StoreEvent.Committed.class, committed -> committed.ticket() == 7);
 
-store.renewTerm(term);
+        store.renewTerm(term);
 
-StoreEvent.Loaded next = probe.awaitEvent(StoreEvent.Loaded.class, loaded -> !loaded.term().equals(term));
-assertThat(next.history().epochFloors()).isEqualTo(floors);
-}
+        StoreEvent.Loaded next = probe.awaitEvent(
+                StoreEvent.Loaded.class, loaded -> !loaded.term().equals(term));
+        assertThat(next.history().epochFloors()).isEqualTo(floors);
+    }
 
     @Test
     void aResignationThatNeverArrivedIsRepeated() {

@@ -105,7 +105,7 @@ class AvailabilityIT {
                 String diagnostics = new Diagnostics(cluster.nodes().local())
                         .saveTo(Path.of("target", "randomized", seed + "-availability"));
                 throw new AssertionError(
-                        "%s%nRepeat with: bin/test 'AvailabilityIT#%s*' -Drandomized.seed=%d -Drandomized.minutes=%d%n%s%nHistory:%n%s"
+                        "%s%nRepeat with: bin/test 'AvailabilityIT#%s*' -Drandomized.seed=%d -Drandomized.minutes=%d%n%s%n%s"
                                 .formatted(
                                         e.getMessage(),
                                         jars.containsKey(Program.OLDER_RELEASE) ? "theSame" : "every",

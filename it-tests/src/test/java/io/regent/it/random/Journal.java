@@ -39,8 +39,10 @@ public final class Journal {
         }
     }
 
+    /** Begins with the end, since a CI server may show only the first lines of a failure. */
     public String history() {
-        return String.join("\n", history);
+        return "History, newest first:\n"
+                + String.join("\n", List.copyOf(history).reversed());
     }
 
     /** Throws the first violation, if there is one. */

@@ -70,6 +70,13 @@ final class Ledger {
                 .formatted(offset, partition, logOf(partition).get(offset));
     }
 
+    synchronized List<Long> offsetsOf(TopicPartition partition, Payload payload) {
+        return logOf(partition).entrySet().stream()
+                .filter(entry -> entry.getValue().payload().equals(payload))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     AssertionError failedSend(TopicPartition partition, Payload payload, Throwable cause) {
         return new AssertionError(
                 "A valid send failed: %s to %s, near offset %d, with %s"

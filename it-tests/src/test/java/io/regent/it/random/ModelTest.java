@@ -3,7 +3,9 @@ package io.regent.it.random;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.it.random.PendingSends.Send;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -16,6 +18,7 @@ class ModelTest {
     private static final TopicPartition PLAIN = Topic.PLAIN.partitions().getFirst();
 
     private final Ledger ledger = new Ledger();
+    private final PendingSends pending = new PendingSends();
     private final Reading reading = new Reading("a reader", IsolationLevel.READ_COMMITTED, ledger);
 
     @Test
@@ -60,7 +63,7 @@ class ModelTest {
 
     @Test
     void aTransactionMayBeShownOnlyAfterItsWriterCommits() {
-        Payload payload = new Payload(0, 0, Writer.Kind.TRANSACTIONAL, false, 0);
+        Payload payload = new Payload(0, 0, Writer.Kind.TRANSACTIONAL, false, 0, 0);
         assertThatThrownBy(() -> show(0, payload)).hasMessageContaining("open or aborted");
         ledger.release(List.of(payload));
         show(0, payload);
@@ -83,6 +86,42 @@ class ModelTest {
                 .hasMessageContaining("key shared of COMPACTED-0");
         assertThatThrownBy(() -> answers(Topic.PLAIN, 0, 1, 3).requireSameAs(answers(Topic.PLAIN, 0, 3)))
                 .hasMessageContaining("offset 1 of PLAIN-0");
+    }
+
+    @Test
+    void anIdempotentWritersRecordIsReplacedOrDeletedOnlyAfterItsAcknowledgement() {
+        Send first = send(Writer.Kind.IDEMPOTENT, 1);
+        assertThat(send(Writer.Kind.IDEMPOTENT, 3).payload().key())
+                .isNotEqualTo(first.payload().key());
+        assertThat(pending.deletionLimit(PLAIN)).isEqualTo(1);
+
+        pending.acknowledge(first);
+
+        assertThat(send(Writer.Kind.IDEMPOTENT, 5).payload().key())
+                .isEqualTo(first.payload().key());
+        assertThat(pending.deletionLimit(PLAIN)).isEqualTo(3);
+    }
+
+    @Test
+    void onlyTheAcknowledgementOfALaterRecordOvertakesASend() {
+        Send first = send(Writer.Kind.IDEMPOTENT, 1);
+        send(Writer.Kind.IDEMPOTENT, 2);
+        pending.acknowledge(first);
+        assertThat(pending.overtaken()).isEmpty();
+
+        pending.acknowledge(send(Writer.Kind.IDEMPOTENT, 3));
+        assertThat(pending.overtaken()).containsExactly(PLAIN);
+    }
+
+    @Test
+    void aSendWithoutSequenceNumbersGetsNoProtection() {
+        Send first = send(Writer.Kind.ACKS_ALL, 1);
+        Send second = send(Writer.Kind.ACKS_ALL, 3);
+        pending.acknowledge(second);
+
+        assertThat(second.payload().key()).isEqualTo(first.payload().key());
+        assertThat(pending.deletionLimit(PLAIN)).isEqualTo(Long.MAX_VALUE);
+        assertThat(pending.overtaken()).isEmpty();
     }
 
     @Test
@@ -119,8 +158,15 @@ class ModelTest {
         return Answers.of(1, records, ledger);
     }
 
+    private Send send(Writer.Kind kind, int sequence) {
+        Payload payload = new Payload(0, sequence, kind, false, pending.freeKeySlot(PLAIN), 0);
+        Send send = new Send(PLAIN, payload, sequence, new CompletableFuture<>());
+        pending.add(send);
+        return send;
+    }
+
     private static Payload record(int sequence) {
-        return new Payload(0, sequence, Writer.Kind.REORDERING, false, 20);
+        return new Payload(0, sequence, Writer.Kind.REORDERING, false, 0, 20);
     }
 
     private void show(long offset, Payload payload) {

@@ -78,9 +78,7 @@ record Operator(Admin admin, Cluster cluster, Journal journal) {
         attempt(admin.alterReplicaLogDirs(targets).all());
     }
 
-    void deleteRecords(TopicPartition partition, int kept, Ledger ledger) throws InterruptedException {
-        long offset = Math.max(0, ledger.end(partition) - kept);
-        ledger.allowDeletion(partition, offset);
+    void deleteRecords(TopicPartition partition, long offset) throws InterruptedException {
         attempt(admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(offset)))
                 .all());
     }

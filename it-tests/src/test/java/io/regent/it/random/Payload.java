@@ -12,9 +12,10 @@ import org.apache.kafka.common.utils.Utils;
  *
  * @param sequence counts the records of the writer
  * @param aborted whether the writer will abort the record's transaction
+ * @param keySlot selects among the keys that an idempotent writer reuses; see {@link PendingSends}
  */
-record Payload(int writer, int sequence, Writer.Kind kind, boolean aborted, int fillerBytes) {
-    private static final int HEADER_BYTES = 3 * Integer.BYTES + 2;
+record Payload(int writer, int sequence, Writer.Kind kind, boolean aborted, int keySlot, int fillerBytes) {
+    private static final int HEADER_BYTES = 4 * Integer.BYTES + 2;
     private static final List<Writer.Kind> KINDS = List.of(Writer.Kind.values());
 
     /** Returns nothing for a record that no writer can have sent. */
@@ -28,6 +29,7 @@ record Payload(int writer, int sequence, Writer.Kind kind, boolean aborted, int 
                 in.getInt(),
                 KINDS.get(Math.floorMod(in.get(), KINDS.size())),
                 in.get() != 0,
+                in.getInt(),
                 value.length - HEADER_BYTES);
         return Arrays.equals(key, payload.key()) && Arrays.equals(value, payload.value())
                 ? Optional.of(payload)
@@ -36,7 +38,8 @@ record Payload(int writer, int sequence, Writer.Kind kind, boolean aborted, int 
 
     /** Every second record has a key that others have too, so that compaction may remove it. */
     byte[] key() {
-        return Utils.utf8(sequence % 2 == 1 ? "shared" : writer + "-" + sequence);
+        String reused = kind == Writer.Kind.IDEMPOTENT ? writer + "-slot-" + keySlot : "shared";
+        return Utils.utf8(sequence % 2 == 1 ? reused : writer + "-" + sequence);
     }
 
     byte[] value() {
@@ -47,6 +50,7 @@ record Payload(int writer, int sequence, Writer.Kind kind, boolean aborted, int 
                 .putInt(sequence)
                 .put((byte) KINDS.indexOf(kind))
                 .put((byte) (aborted ? 1 : 0))
+                .putInt(keySlot)
                 .putInt(fillerBytes);
         return value;
     }

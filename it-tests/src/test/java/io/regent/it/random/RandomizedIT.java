@@ -29,7 +29,9 @@ class RandomizedIT {
         Logger clients = (Logger) LoggerFactory.getLogger("org.apache.kafka");
         Level level = clients.getLevel();
         clients.setLevel(Level.ERROR);
-        try (RandomizedCluster cluster = new RandomizedCluster(setup, directory)) {
+        try (RandomizedCluster cluster = new RandomizedCluster(setup, directory);
+                StoredStates states = new StoredStates(cluster::zooKeeper);
+                ProducerRetries retries = new ProducerRetries()) {
             try {
                 cluster.start();
                 try (Run run = new Run(setup, cluster, journal)) {
@@ -39,14 +41,15 @@ class RandomizedIT {
             } catch (Exception | AssertionError e) {
                 String diagnostics = cluster.diagnostics().saveTo(Path.of("target", "randomized", Long.toString(SEED)));
                 throw new AssertionError(
-                        "%s%nRepeat with: bin/randomized %d %d%n%s%n%s%nHistory:%n%s"
-                                .formatted(
-                                        e.getMessage(),
-                                        LENGTH.toMinutes(),
-                                        SEED,
-                                        diagnostics,
-                                        setup.describe(),
-                                        journal.history()),
+                        String.join(
+                                "\n",
+                                e.getMessage(),
+                                "Repeat with: bin/randomized %d %d".formatted(LENGTH.toMinutes(), SEED),
+                                states.describeThoseIn(e.toString()),
+                                retries.describe(),
+                                diagnostics,
+                                journal.history(),
+                                setup.describe()),
                         e);
             }
         } finally {

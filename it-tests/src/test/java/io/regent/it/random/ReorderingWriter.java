@@ -97,8 +97,8 @@ final class ReorderingWriter implements Sender {
         flight = Optional.of(new Flight(
                 partition,
                 IntStream.range(first, end)
-                        .mapToObj(sequence ->
-                                new Payload(WRITER_ID, sequence, Writer.Kind.REORDERING, false, dice.between(0, 600)))
+                        .mapToObj(sequence -> new Payload(
+                                WRITER_ID, sequence, Writer.Kind.REORDERING, false, 0, dice.between(0, 600)))
                         .toList()));
     }
 

@@ -199,8 +199,7 @@ final class Rounds {
         int kept = dice.pick(List.of(0, 3, 50));
         return step(
                 "Delete all but " + kept + " records of " + partition,
-                run -> run.operator()
-                        .deleteRecords(partition, kept, run.traffic().ledger()));
+                run -> run.operator().deleteRecords(partition, run.traffic().allowDeletion(partition, kept)));
     }
 
     private Step reassignment() {

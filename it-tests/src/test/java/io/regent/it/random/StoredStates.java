@@ -38,6 +38,22 @@ final class StoredStates implements AutoCloseable {
         }
     }
 
+    /** Describes the partitions that a text names. A failure is part of the result, so that it hides no other. */
+    String describeThoseIn(String text) throws InterruptedException {
+        StringBuilder lines = new StringBuilder("The states in ZooKeeper:");
+        for (TopicPartition partition : Topic.partitionsOf(List.of(Topic.values()))) {
+            if (text.contains(partition.toString())) {
+                lines.append("\n  ").append(partition).append(": ");
+                try {
+                    lines.append(of(partition).map(Object::toString).orElse("unknown"));
+                } catch (BadZnodeException e) {
+                    lines.append(e);
+                }
+            }
+        }
+        return lines.toString();
+    }
+
     /** Names a partition that this broker leads. */
     Optional<String> ledBy(int broker) throws InterruptedException, BadZnodeException {
         for (TopicPartition partition : Topic.partitionsOf(Topic.LASTING)) {

@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
@@ -43,11 +44,27 @@ record TopicAdmin(Admin admin, Cluster cluster, Setup setup, Journal journal) {
             create(new NewTopic(topic.name(), topic.partitions().size(), (short) topic.replicas())
                     .configs(setup.topics().get(topic)));
             journal.require(() -> {
-                ids.put(topic, describe(topic).topicId());
+                TopicDescription created = describe(topic);
+                awaitKafkasLeaders(created);
+                ids.put(topic, created.topicId());
                 return Optional.empty();
             });
         }
         return ids;
+    }
+
+    /**
+     * If Kafka's broker becomes the leader between a new producer's first two batches, it accepts the second, and then
+     * refuses the first forever. Regent's brokers must cope without this wait.
+     */
+    private void awaitKafkasLeaders(TopicDescription topic) throws InterruptedException, ExecutionException {
+        Map<TopicPartition, OffsetSpec> led = new HashMap<>();
+        for (TopicPartitionInfo info : topic.partitions()) {
+            if (setup.runsKafka(info.replicas().getFirst().id())) {
+                led.put(new TopicPartition(topic.name(), info.partition()), OffsetSpec.latest());
+            }
+        }
+        admin.listOffsets(led).all().get();
     }
 
     void create(NewTopic wanted) throws InterruptedException {
@@ -86,6 +103,20 @@ record TopicAdmin(Admin admin, Cluster cluster, Setup setup, Journal journal) {
                     .get();
             return Optional.of("broker " + leader + " does not lead " + orders.keySet());
         });
+    }
+
+    /** If Kafka's broker leads the partition, one of Regent's takes over its topic. */
+    void replaceKafkaAsLeader(TopicPartition partition) throws InterruptedException, ExecutionException {
+        TopicPartitionInfo info = describe(Topic.of(partition)).partitions().get(partition.partition());
+        if (info.leader() != null && setup.runsKafka(info.leader().id())) {
+            int regent = info.replicas().stream()
+                    .map(Node::id)
+                    .filter(setup.regents()::contains)
+                    .findFirst()
+                    .orElseThrow();
+            journal.note("    Let broker " + regent + " lead " + partition + " instead of Kafka's broker");
+            makeLeader(regent, List.of(partition.topic()));
+        }
     }
 
     private List<PartitionMetadata> ledByOthers(int replica, List<String> topics) throws IOException {

@@ -3,6 +3,7 @@ package io.regent.it.random;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -35,8 +36,14 @@ final class Traffic implements AutoCloseable {
         this.threads = new ClientThreads(journal);
     }
 
-    Ledger ledger() {
-        return ledger;
+    /** Allows all but the last records and those of {@link PendingSends} to disappear, and returns the new start. */
+    long allowDeletion(TopicPartition partition, int kept) {
+        long wanted = Math.max(0, ledger.end(partition) - kept);
+        long offset = writers.stream()
+                .mapToLong(writer -> writer.pending().deletionLimit(partition))
+                .reduce(wanted, Math::min);
+        ledger.allowDeletion(partition, offset);
+        return offset;
     }
 
     void addWriter(Writer.Profile profile, long seed) {
@@ -85,7 +92,10 @@ final class Traffic implements AutoCloseable {
         awaitRecords();
         setPaused(true);
         for (Sender sender : senders) {
-            journal.require(sender::unfinished);
+            journal.require(() -> {
+                letRegentLeadOvertakenSends(admin);
+                return sender.unfinished();
+            });
         }
         Setup.BROKERS.forEach(broker ->
                 addReader(new ReplicaReader.Profile(broker, ApiKeys.FETCH.latestVersion(), AUDIT_PARTITION_BYTES)));
@@ -99,6 +109,14 @@ final class Traffic implements AutoCloseable {
                 .filter(partition -> Topic.of(partition).keepsAllRecords())
                 .forEach(ledger::checkOrder);
         journal.note("All replicas and readers of " + topics + " agree on " + ledger.size() + " records");
+    }
+
+    private void letRegentLeadOvertakenSends(TopicAdmin admin) throws InterruptedException, ExecutionException {
+        for (Writer writer : writers) {
+            for (TopicPartition partition : writer.pending().overtaken()) {
+                admin.replaceKafkaAsLeader(partition);
+            }
+        }
     }
 
     /** Reads all partitions anew from their leaders after the {@link #audit}, and checks them against the ledger. */

@@ -1,5 +1,6 @@
 package io.regent.it.random;
 
+import io.regent.it.random.PendingSends.Send;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -7,14 +8,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -47,6 +45,7 @@ final class Writer implements Sender {
     record Profile(int id, Kind kind, String codec, int batchBytes, int lingerMs) {
         Map<String, String> settings() {
             Map<String, String> settings = new HashMap<>();
+            settings.put("client.id", "writer-" + id);
             settings.put("acks", kind == Kind.ACKS_ONE ? "1" : "all");
             settings.put("enable.idempotence", Boolean.toString(kind.isIdempotent()));
             settings.put("compression.type", codec);
@@ -79,14 +78,12 @@ final class Writer implements Sender {
     /** How soon a writer notices a rush or a result. */
     private static final int POLL_MS = 20;
 
-    private record Send(TopicPartition partition, Payload payload, Future<RecordMetadata> result) {}
-
     private final Profile profile;
     private final Map<String, Object> settings;
     private final List<TopicPartition> partitions;
     private final Ledger ledger;
     private final Dice dice;
-    private final List<Send> pending = new CopyOnWriteArrayList<>();
+    private final PendingSends pending = new PendingSends();
     private final AtomicInteger rushSteps = new AtomicInteger();
     private Producer<byte[], byte[]> producer;
     private int sequence;
@@ -124,9 +121,20 @@ final class Writer implements Sender {
     public Optional<String> unfinished() {
         return sending
                 ? Optional.of(this + " has not finished its burst or transaction")
-                : pending.stream()
-                        .findFirst()
-                        .map(send -> send.payload() + " to " + send.partition() + " is not acknowledged");
+                : pending.all().stream().findFirst().map(this::describe);
+    }
+
+    private String describe(Send send) {
+        return "%s to %s is not acknowledged. Readers saw it at the offsets %s, and the writer has overtaken records in %s"
+                .formatted(
+                        send.payload(),
+                        send.partition(),
+                        ledger.offsetsOf(send.partition(), send.payload()),
+                        pending.overtaken());
+    }
+
+    PendingSends pending() {
+        return pending;
     }
 
     @Override
@@ -135,7 +143,7 @@ final class Writer implements Sender {
         boolean rushing = rushSteps.getAndUpdate(steps -> Math.max(0, steps - 1)) > 0;
         // This is set before the pause is read, so that unfinished() cannot miss a burst that is about to begin.
         sending = true;
-        if (!paused && pending.size() < MAX_PENDING) {
+        if (!paused && pending.all().size() < MAX_PENDING) {
             if (rushing) {
                 send(dice.some(partitions, 25), false);
             } else if (--stepsUntilBurst <= 0) {
@@ -183,19 +191,20 @@ final class Writer implements Sender {
         List<Payload> sent = new ArrayList<>();
         for (TopicPartition partition : targets) {
             int bytes = dice.between(0, dice.chance(1) ? MAX_RECORD_BYTES : 600);
-            Payload payload = new Payload(profile.id(), sequence++, profile.kind(), aborted, bytes);
+            Payload payload = new Payload(
+                    profile.id(), sequence++, profile.kind(), aborted, pending.freeKeySlot(partition), bytes);
             var record = new ProducerRecord<>(partition.topic(), partition.partition(), payload.key(), payload.value());
-            pending.add(new Send(partition, payload, producer.send(record)));
+            pending.add(new Send(partition, payload, ledger.end(partition), producer.send(record)));
             sent.add(payload);
         }
         return sent;
     }
 
     private void collectResults() throws InterruptedException {
-        for (Send send : List.copyOf(pending)) {
+        for (Send send : pending.all()) {
             if (send.result().isDone()) {
                 report(send);
-                pending.remove(send);
+                pending.acknowledge(send);
             }
         }
     }

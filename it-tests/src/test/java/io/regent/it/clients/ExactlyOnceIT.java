@@ -61,10 +61,10 @@ class ExactlyOnceIT {
     /** The application has one instance of each version, as during its upgrade. */
     @Test
     void kafkaStreams4And39DeliverEachRecordOnce() throws Exception {
-        for (String topic : List.of("data", "echo", "min", "sum", "repartition", "max", "cnt")) {
+        for (String topic : List.of(StreamsInput.TOPIC, "echo", "min", "sum", "repartition", "max", "cnt")) {
             cluster.create(new NewTopic(topic, 3, (short) 3));
         }
-        try (RunningPeer source = streams("source", "streams-3.9", "run");
+        try (StreamsInput source = new StreamsInput(cluster.bootstrap());
                 RunningPeer first = streams("first", "clients-4", "process-complex");
                 RunningPeer second = streams("second", "streams-3.9", "process-complex")) {
             awaitCommit(STREAMS_GROUP);
@@ -75,8 +75,8 @@ class ExactlyOnceIT {
                 (broker == 2 ? second : first).killAndStartAgain();
                 awaitCommit(STREAMS_GROUP);
             }
-            source.stop();
-            int records = CommittedRecords.of(cluster.bootstrap(), "data").size();
+            int records = source.stop();
+            assertThat(CommittedRecords.of(cluster.bootstrap(), StreamsInput.TOPIC)).hasSize(records);
             await("all records counted")
                     .until(() -> CommittedRecords.of(cluster.bootstrap(), "cnt").size() >= records);
             first.stop();

@@ -76,7 +76,8 @@ class ExactlyOnceIT {
                 awaitCommit(STREAMS_GROUP);
             }
             int records = source.stop();
-            assertThat(CommittedRecords.of(cluster.bootstrap(), StreamsInput.TOPIC)).hasSize(records);
+            assertThat(CommittedRecords.of(cluster.bootstrap(), StreamsInput.TOPIC))
+                    .hasSize(records);
             await("all records counted")
                     .until(() -> CommittedRecords.of(cluster.bootstrap(), "cnt").size() >= records);
             first.stop();

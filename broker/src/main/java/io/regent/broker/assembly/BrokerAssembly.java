@@ -45,6 +45,7 @@ import io.regent.broker.cluster.insight.RunningReassignments;
 import io.regent.broker.cluster.join.StartupCheck;
 import io.regent.broker.cluster.registration.AdvertisedAddressCheck;
 import io.regent.broker.cluster.registration.BrokerIdentity;
+import io.regent.broker.cluster.registration.ListenerGap;
 import io.regent.broker.cluster.registration.LocalProcessEvidence;
 import io.regent.broker.cluster.registration.NodeRegistration;
 import io.regent.broker.cluster.registration.SharedAddresses;
@@ -423,6 +424,7 @@ public final class BrokerAssembly {
                 storage.scheduler());
         findings.problemsFrom(() -> SharedAddresses.in(metadata.current())
                 .problemsOf(SharedAddresses.exclusiveTo(configuration.current())));
+        findings.warningsFrom(() -> ListenerGap.warnings(metadata.current()));
         configuration.dynamic().addListener(listeners);
         findings.warningsFrom(() -> server.warnings(nameOf(self)));
         return listeners;

@@ -108,9 +108,14 @@ public final class SharedAddresses {
                 .anyMatch(name -> name.value().equals(endpoint.listener()));
     }
 
-    /** Every machine may have the same listener on its loopback address, for probes and agents that run there. */
+    /**
+     * Every machine may have the same listener on its loopback address, for probes and agents that run there. Brokers
+     * that reach each other at loopback addresses are on one machine, and cannot share it.
+     */
     private static boolean isLocal(Endpoint advertised, BrokerConfig config) {
         return isLoopback(advertised.host())
+                && BrokerIdentity.endpoints(config.advertisedListeners(), name -> 0).stream()
+                        .noneMatch(each -> isBetweenNodes(each, config) && isLoopback(each.host()))
                 && config.listeners().stream()
                         .anyMatch(bound ->
                                 bound.port() == advertised.port() && bound.host() != null && isLoopback(bound.host()));

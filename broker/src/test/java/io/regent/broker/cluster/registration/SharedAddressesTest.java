@@ -20,6 +20,8 @@ class SharedAddressesTest {
         "a controller's address,         2, broker,     nine:1,    two:2,       :2,          1",
         "a controller at a broker's,     2, controller, one:1,     two:2,       :2,          1",
         "containers with the same port,  2, broker,     two:1,     localhost:3, :3,          1",
+        "a copied file on one machine,   2, broker,     [::1]:1,   localhost:3, localhost:3, 1",
+        "another port on loopback,       2, broker,     two:1,     localhost:3, localhost:4, 1",
         "its own stale registration,     1, broker,     one:1,     one:2,       :2,          0",
         "one host with a port for each,  2, broker,     two:1,     one:4,       :2,          0",
         "port 0,                         2, broker,     one:0,     one:0,       :0,          0",

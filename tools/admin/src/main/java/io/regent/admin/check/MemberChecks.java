@@ -1,6 +1,7 @@
 package io.regent.admin.check;
 
 import io.regent.broker.cluster.registration.BrokerIdentity;
+import io.regent.broker.cluster.registration.ListenerGap;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.FinalizedFeatures;
@@ -12,9 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Checks a node's id, rack and features against those of the cluster. Pure. */
+/** Checks a node's id, rack, listeners and features against those of the cluster. Pure. */
 final class MemberChecks {
     private static final String ID = "broker.id";
     private static final String RACK = "broker.rack";
@@ -22,7 +24,7 @@ final class MemberChecks {
     private MemberChecks() {}
 
     static List<Finding> of(Observation seen) {
-        return Stream.of(registeredId(seen), assignedId(seen), racks(seen), features(seen), topicIds(seen))
+        return Stream.of(registeredId(seen), assignedId(seen), racks(seen), listeners(seen), features(seen), topicIds(seen))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -107,6 +109,32 @@ final class MemberChecks {
                         .filter(id -> id >= 0 && !hasRack.get(id))
                         .toList(),
                 "Set " + RACK + " on all brokers, or on none."));
+    }
+
+    private static Optional<Finding> listeners(Observation seen) {
+        if (!seen.config().hasBrokerRole()) {
+            return Optional.empty();
+        }
+        SortedMap<Integer, Set<String>> names = new TreeMap<>();
+        seen.brokers().forEach((id, broker) -> names.put(id, namesOf(broker.endpoints())));
+        names.put(seen.nodeId(), namesOf(BrokerIdentity.endpoints(seen.config().advertisedListeners(), name -> 0)));
+        List<ListenerGap> gaps = ListenerGap.among(names);
+        if (gaps.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                "listeners-differ",
+                Level.WARNING,
+                "Only some brokers would advertise "
+                        + Findings.some(gaps.stream().map(ListenerGap::listener).distinct().toList())
+                        + ", so clients that connect there could not reach the leaders on the others.",
+                Optional.of("advertised.listeners"),
+                gaps.stream().map(ListenerGap::broker).filter(id -> id >= 0).distinct().sorted().toList(),
+                "Give all brokers the same listener names before clients use them."));
+    }
+
+    private static Set<String> namesOf(List<Endpoint> endpoints) {
+        return endpoints.stream().map(Endpoint::listener).collect(Collectors.toSet());
     }
 
     private static Optional<Finding> topicIds(Observation seen) {

@@ -8,9 +8,13 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.broker.StartupException;
 import io.regent.cli.Main;
+import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import io.regent.metadata.Replicas;
+import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.BrokerZnode;
+import io.regent.metadata.znode.TopicZnode;
 import io.regent.testing.TestPorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -79,14 +83,29 @@ class SharedAddressTest {
                             .get())
                     .hasMessageContaining(refusal);
         }
-        assertThat(health()).doesNotContain("the same address");
+        cluster.put(
+                TopicZnode.path("led"),
+                TopicZnode.encode(new TopicId(1, 1), new Assignment[] {Assignment.of(Replicas.of(1))}));
+        await().atMost(TIMEOUT).until(() -> health().contains("1 partition"));
+        assertThat(health()).doesNotContain("the same address", "does not advertise");
 
         // The shared address is on a listener that the command does not use.
         register(3, endpoint("PLAINTEXT", TestPorts.next()), endpoint("OUTSIDE", port));
 
         await().atMost(TIMEOUT)
                 .untilAsserted(
-                        () -> assertThat(health()).contains("nodes 1, 3 advertise the same address " + address(port)));
+                        () -> assertThat(health()).contains("nodes 1, 3 advertise the same address " + address(port))
+                                .contains("broker 1 does not advertise listener OUTSIDE")
+                                .doesNotContain("broker 2 does not advertise"));
+    }
+
+    @Test
+    void theCheckWarnsABrokerThatLacksAListenerOfTheOthers() throws Exception {
+        cluster.createRoots();
+        register(1, endpoint("PLAINTEXT", port), endpoint("OUTSIDE", TestPorts.next()));
+
+        assertThat(cluster.check("regent.node.roles=broker").about("listeners-differ")).contains("WARNING", "OUTSIDE");
+        assertThat(cluster.check().codes()).doesNotContain("WARNING listeners-differ");
     }
 
     @Test

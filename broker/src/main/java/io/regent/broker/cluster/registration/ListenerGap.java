@@ -34,7 +34,8 @@ public record ListenerGap(int broker, String listener) {
     /** Only leaders count, since clients need no other node. */
     public static List<HealthFinding> warnings(MetadataSnapshot now) {
         Map<Integer, Set<String>> listeners = now.aliveBrokers().stream()
-                .collect(Collectors.toMap(BrokerMetadata::id, each -> each.nodes().keySet()));
+                .collect(Collectors.toMap(
+                        BrokerMetadata::id, each -> each.nodes().keySet()));
         return among(listeners).stream()
                 .filter(gap -> now.topics().stream()
                         .flatMap(TopicMetadata::partitions)

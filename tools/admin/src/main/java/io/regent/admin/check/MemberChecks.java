@@ -24,7 +24,13 @@ final class MemberChecks {
     private MemberChecks() {}
 
     static List<Finding> of(Observation seen) {
-        return Stream.of(registeredId(seen), assignedId(seen), racks(seen), listeners(seen), features(seen), topicIds(seen))
+        return Stream.of(
+                        registeredId(seen),
+                        assignedId(seen),
+                        racks(seen),
+                        listeners(seen),
+                        features(seen),
+                        topicIds(seen))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -126,10 +132,18 @@ final class MemberChecks {
                 "listeners-differ",
                 Level.WARNING,
                 "Only some brokers would advertise "
-                        + Findings.some(gaps.stream().map(ListenerGap::listener).distinct().toList())
+                        + Findings.some(gaps.stream()
+                                .map(ListenerGap::listener)
+                                .distinct()
+                                .toList())
                         + ", so clients that connect there could not reach the leaders on the others.",
                 Optional.of("advertised.listeners"),
-                gaps.stream().map(ListenerGap::broker).filter(id -> id >= 0).distinct().sorted().toList(),
+                gaps.stream()
+                        .map(ListenerGap::broker)
+                        .filter(id -> id >= 0)
+                        .distinct()
+                        .sorted()
+                        .toList(),
                 "Give all brokers the same listener names before clients use them."));
     }
 

@@ -65,6 +65,7 @@ class ReportTest {
                 "src/main/java/io/regent/admin/check",
                 "../../zk-controller/src/main/java/io/regent/controller/election",
                 "../../broker/src/main/java/io/regent/broker/cluster/join",
+                "../../broker/src/main/java/io/regent/broker/cluster/registration/SharedAddresses.java",
                 "../../broker/src/main/java/io/regent/broker/cluster/TieredReplicaRule.java")) {
             try (Stream<Path> files = Files.walk(Path.of(sources))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -72,6 +73,7 @@ class ReportTest {
                 }
             }
         }
+        assertThat(codes.remove("address-shared")).as("a code of regent health").isTrue();
         assertThat(matches(ROW, Path.of("../../docs/reference/check.md"))).containsExactlyInAnyOrderElementsOf(codes);
     }
 

@@ -93,10 +93,10 @@ class SharedAddressTest {
         register(3, endpoint("PLAINTEXT", TestPorts.next()), endpoint("OUTSIDE", port));
 
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(health()).contains("nodes 1, 3 advertise the same address " + address(port))
-                                .contains("broker 1 does not advertise listener OUTSIDE")
-                                .doesNotContain("broker 2 does not advertise"));
+                .untilAsserted(() -> assertThat(health())
+                        .contains("nodes 1, 3 advertise the same address " + address(port))
+                        .contains("broker 1 does not advertise listener OUTSIDE")
+                        .doesNotContain("broker 2 does not advertise"));
     }
 
     @Test
@@ -104,7 +104,8 @@ class SharedAddressTest {
         cluster.createRoots();
         register(1, endpoint("PLAINTEXT", port), endpoint("OUTSIDE", TestPorts.next()));
 
-        assertThat(cluster.check("regent.node.roles=broker").about("listeners-differ")).contains("WARNING", "OUTSIDE");
+        assertThat(cluster.check("regent.node.roles=broker").about("listeners-differ"))
+                .contains("WARNING", "OUTSIDE");
         assertThat(cluster.check().codes()).doesNotContain("WARNING listeners-differ");
     }
 

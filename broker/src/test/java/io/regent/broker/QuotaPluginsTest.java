@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DeleteTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -237,24 +238,33 @@ public class QuotaPluginsTest {
         });
     }
 
-    /** The debt would last for hours. The held record outlives a request timeout, and is still written only once. */
+    /** The debt would last for hours. Without responses, the producer does not pause by itself. */
     @Test
-    void aProducerIsHeldAcrossItsRetriesUntilItsQuotaIsRaised() throws Exception {
+    void aWriteFarBeyondItsQuotaIsAppendedAndItsConnectionResumesWhenTheQuotaIsRaised() throws Exception {
         write("anybody", "raised", 1);
-        setQuota("held", "producer_byte_rate", 1);
-        write("held", "raised", 1);
-        Map<String, Object> settings = new HashMap<>(client("held"));
-        settings.put("request.timeout.ms", 2_000);
+        setQuota("indebted", "producer_byte_rate", 1);
+        write("indebted", "raised", 1);
+        Map<String, Object> settings = new HashMap<>(client("indebted"));
+        settings.put("acks", "0");
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-            var sent = producer.send(new ProducerRecord<>("raised", new byte[1]));
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> sent.isDone() || metric(producer, "record-retry-total") > 0);
-            assertThat(sent).isNotDone();
+            producer.send(new ProducerRecord<>("raised", new byte[10_000])).get();
+            awaitEndOffset("raised", 3);
+            producer.send(new ProducerRecord<>("raised", new byte[1])).get();
 
-            setQuota("held", "producer_byte_rate", 1_000_000);
+            setQuota("indebted", "producer_byte_rate", 1_000_000);
 
-            assertThat(sent.get(1, TimeUnit.MINUTES).offset()).isEqualTo(2);
+            awaitEndOffset("raised", 4);
         }
+    }
+
+    private static void awaitEndOffset(String topic, long offset) {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                                .partitionResult(partition)
+                                .get()
+                                .offset()
+                        == offset);
     }
 
     @Test

@@ -35,7 +35,6 @@ import io.regent.broker.api.records.NewProducerGate;
 import io.regent.broker.api.records.NewProducers;
 import io.regent.broker.api.records.OffsetForLeaderEpochHandler;
 import io.regent.broker.api.records.ProduceHandler;
-import io.regent.broker.api.records.ProduceQuotaGate;
 import io.regent.broker.api.records.session.FetchSessions;
 import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.api.routing.HealthReport;
@@ -203,12 +202,12 @@ public final class BrokerApis implements AutoCloseable {
         router.register(
                         ApiKeys.PRODUCE,
                         ProduceHandler.RULE,
-                        new ProduceQuotaGate(new NewProducerGate(
+                        new NewProducerGate(
                                 newProducers,
                                 new ProduceHandler(
                                         replicas,
                                         metadata,
-                                        components.transactions().verifier()))))
+                                        components.transactions().verifier())))
                 .register(ApiKeys.FETCH, Rule.IN_HANDLER, fetch)
                 .register(ApiKeys.LIST_OFFSETS, Rule.IN_HANDLER, new ListOffsetsHandler(replicas.offsets()))
                 .register(

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.network.ClientInformation;
@@ -95,6 +96,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
      * same for one byte as for thousands.
      */
     private static final int TRICKLE_PAUSE_MS = 250;
+
+    /** How often a long throttle checks whether a raised quota has shortened it. */
+    static final int THROTTLE_STEP_MS = 5_000;
 
     /**
      * How long a dropped connection stays open, so that the client does not resend its request at once. This is a third
@@ -254,7 +258,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         unread = unread == null ? bytes : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), unread, bytes);
         decodeUnread();
         if (assembler.trickles()) {
-            throttle(TRICKLE_PAUSE_MS);
+            throttle(TRICKLE_PAUSE_MS, TrafficLimits.UNBOUNDED);
         }
     }
 
@@ -583,16 +587,26 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         return lastReadNs;
     }
 
-    /** Reads and handles no further request for this long; responses still go out. On the event loop only. */
-    void throttle(int throttleMs) {
+    /**
+     * Reads and handles no further request for this long; responses still go out. On the event loop only.
+     *
+     * @param boundMs see {@link TrafficLimits#throttleBoundMs}
+     */
+    void throttle(int throttleMs, IntSupplier boundMs) {
         if (throttleMs > 0 && !closing) {
             throttles++;
             context.channel().config().setAutoRead(false);
-            context.executor().schedule(() -> run(this::throttleEnded), throttleMs, TimeUnit.MILLISECONDS);
+            int stepMs = Math.min(throttleMs, THROTTLE_STEP_MS);
+            context.executor()
+                    .schedule(
+                            () -> run(() -> throttleStepEnded(throttleMs - stepMs, boundMs)),
+                            stepMs,
+                            TimeUnit.MILLISECONDS);
         }
     }
 
-    private void throttleEnded() {
+    private void throttleStepEnded(int remainingMs, IntSupplier boundMs) {
+        throttle(Math.min(remainingMs, boundMs.getAsInt()), boundMs);
         throttles--;
         if (throttles == 0) {
             decodeUnread();

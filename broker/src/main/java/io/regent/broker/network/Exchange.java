@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestContext;
@@ -48,6 +49,7 @@ final class Exchange implements Request.Responder {
     private volatile long firstHandlingNs;
     private volatile long repliedNs;
     private volatile int throttledMs;
+    private volatile IntSupplier throttleBoundMs = TrafficLimits.UNBOUNDED;
     private volatile Continuation continuation;
     private long sendingStartedNs;
     private boolean dispatched;
@@ -139,7 +141,7 @@ final class Exchange implements Request.Responder {
         }
         connection.onEventLoop(() -> {
             response = encoded;
-            connection.throttle(throttleMs);
+            connection.throttle(throttleMs, throttleBoundMs);
             connection.completed(this);
         });
     }
@@ -149,7 +151,7 @@ final class Exchange implements Request.Responder {
         repliedNs = System.nanoTime();
         int throttleMs = throttleMs();
         connection.onEventLoop(() -> {
-            connection.throttle(throttleMs);
+            connection.throttle(throttleMs, throttleBoundMs);
             connection.completed(this);
         });
     }
@@ -202,6 +204,9 @@ final class Exchange implements Request.Responder {
             throttledMs = Math.max(
                     request.remainingThrottleMs(),
                     limits().throttleMs(new TrafficLimits.ServedRequest(request, frameBytes, handledNanos)));
+            if (throttledMs > Connection.THROTTLE_STEP_MS && request.remainingThrottleMs() == 0) {
+                throttleBoundMs = limits().throttleBoundMs(request);
+            }
             return throttledMs;
         } catch (PluginFailure logged) {
             return 0;

@@ -104,11 +104,6 @@ public final class Request {
         return new Access(responder.authorizer(), context);
     }
 
-    /** How long the client's quota makes this Produce wait, in ms. */
-    public int produceDelayMs() {
-        return responder.limits().produceDelayMs(this);
-    }
-
     /** How many bytes of records the client's quota lets the response have. */
     public int maxRecordBytes() {
         return responder.limits().maxRecordBytes(this);

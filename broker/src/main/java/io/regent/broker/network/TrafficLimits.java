@@ -2,10 +2,14 @@ package io.regent.broker.network;
 
 import java.net.InetAddress;
 import java.util.OptionalInt;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.network.ListenerName;
 
 /** Decides how long to throttle clients that exceed their quotas. Any thread may call it; only a plug-in may block. */
 public interface TrafficLimits {
+    /** The {@linkplain #throttleBoundMs bound} of a throttle time that nothing shortens. */
+    IntSupplier UNBOUNDED = () -> Integer.MAX_VALUE;
+
     /** Throttles nobody. */
     TrafficLimits NONE = new TrafficLimits() {
         @Override
@@ -44,9 +48,12 @@ public interface TrafficLimits {
     /** Counts a request, and returns how long to stop reading from its connection, in ms. Called once per request. */
     int throttleMs(ServedRequest served);
 
-    /** How long a Produce has to wait before it is handled, in ms. It counts nothing, and may be called repeatedly. */
-    default int produceDelayMs(Request request) {
-        return 0;
+    /**
+     * Supplies an upper bound for the rest of a request's throttle time, in ms, which falls when the quota is raised.
+     * The supplier never blocks, and does not retain the request.
+     */
+    default IntSupplier throttleBoundMs(Request request) {
+        return UNBOUNDED;
     }
 
     /** How many bytes of records the response may have, so that the throttle time after it stays short enough. */

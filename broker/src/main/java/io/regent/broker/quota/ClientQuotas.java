@@ -16,6 +16,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.metrics.Metrics;
@@ -42,8 +43,9 @@ public final class ClientQuotas implements TrafficLimits {
     private static final double PERCENT_PER_NANO = 100.0 / 1_000_000_000;
 
     /**
-     * The longest throttle time, except for mutations that cannot be refused. Clients pause by themselves, and nothing
-     * can end that pause when their quota is raised. The rest of a {@link QuotaDebt} is enforced when they return.
+     * The longest throttle time of a request that could be refused, or that exceeds its quota first. Clients pause by
+     * themselves, and nothing can end that pause when their quota is raised. The rest of a {@link QuotaDebt} is
+     * enforced when they return.
      */
     private static final int MAX_THROTTLE_MS = 5_000;
 
@@ -157,9 +159,8 @@ public final class ClientQuotas implements TrafficLimits {
             int forBytesMs = limit(QuotaKind.PRODUCE, request)
                     .map(limit -> shown(
                             limit,
-                            Math.min(
-                                    MAX_THROTTLE_MS,
-                                    rates.debtMs(limit.metric(), limit.perSecond(), served.requestBytes()))))
+                            rates.deferredThrottleMs(
+                                    limit.metric(), limit.perSecond(), served.requestBytes(), MAX_THROTTLE_MS)))
                     .orElse(0);
             return produce.acks() == 0 ? forBytesMs : Math.max(forBytesMs, throttleForTimeMs(served));
         }
@@ -167,14 +168,12 @@ public final class ClientQuotas implements TrafficLimits {
     }
 
     @Override
-    public int produceDelayMs(Request request) {
-        try {
-            return limit(QuotaKind.PRODUCE, request)
-                    .map(limit -> Math.max(0, rates.debtMs(limit.metric(), limit.perSecond(), 0) - MAX_THROTTLE_MS))
-                    .orElse(0);
-        } catch (PluginFailure logged) {
-            return 0;
-        }
+    public IntSupplier throttleBoundMs(Request request) {
+        return request.body() instanceof ProduceRequest
+                ? limit(QuotaKind.PRODUCE, request)
+                        .map(limit -> rates.debtMs(limit.metric(), limit.perSecond()))
+                        .orElse(UNBOUNDED)
+                : UNBOUNDED;
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -91,12 +92,24 @@ final class RateLimits {
         return excessMs(measure(name, perSecond, Rate::new).sensor(), value, time.milliseconds());
     }
 
-    /** Adds {@code value} to a rate, and returns its {@link QuotaDebt} in ms. */
-    int debtMs(MetricName name, double perSecond, double value) {
+    /**
+     * As {@link #throttleMs}, but the pause for {@code value} itself is at most {@code shortMs}. The rest is deferred
+     * to the next use, by when the quota may have been raised.
+     *
+     * <p>The sampled rate stays the upper bound: new connections can add to a debt without ever pausing for it.
+     */
+    int deferredThrottleMs(MetricName name, double perSecond, double value, int shortMs) {
         Measured rate = measure(name, perSecond, Rate::new);
         long nowMs = time.milliseconds();
-        rate.sensor().record(value, nowMs, false);
-        return rate.debt().add(value, nowMs);
+        int earlierDebtMs = rate.debt().add(0, nowMs);
+        int dueMs = Math.max(earlierDebtMs, Math.min(shortMs, rate.debt().add(value, nowMs)));
+        return Math.min(dueMs, excessMs(rate.sensor(), value, nowMs));
+    }
+
+    /** Supplies the current {@link QuotaDebt} of a rate in ms. */
+    IntSupplier debtMs(MetricName name, double perSecond) {
+        QuotaDebt debt = measure(name, perSecond, Rate::new).debt();
+        return () -> debt.add(0, time.milliseconds());
     }
 
     /** Admits and counts a value of any size unless there is a debt. The verdict has the debt afterwards. */

@@ -99,14 +99,44 @@ class ClientQuotasTest {
     }
 
     @Test
-    void aProducerPausesBrieflyAndItsNextWriteWaitsForTheRest() {
+    void aProducerPausesBrieflyAndForTheRestAfterItsNextWrite() {
         quotas.setClient("app", Map.of("producer_byte_rate", "1"));
         assertThat(produce("app", 100)).isEqualTo(5_000);
-        Request next = request(produceBody(), "app", 100, 0).request();
-        time.sleep(60_000);
-        assertThat(quotas.produceDelayMs(next)).isEqualTo(25_000);
-        time.sleep(25_000);
-        assertThat(quotas.produceDelayMs(next)).isZero();
+        time.sleep(5_000);
+        assertThat(produce("app", 100)).isEqualTo(85_000);
+    }
+
+    @Test
+    void aProducerOfLargeBatchesGetsAboutItsQuota() {
+        quotas.setClient("app", Map.of("producer_byte_rate", "1000"));
+        long startMs = time.milliseconds();
+        for (int batch = 0; batch < 100; batch++) {
+            time.sleep(produce("app", 100_000));
+        }
+
+        assertThat(time.milliseconds() - startMs).isBetween(8_500_000L, 10_000_000L);
+    }
+
+    @Test
+    void producersThatNeverPauseDoNotPileUpAThrottleTime() {
+        quotas.setClient("app", Map.of("producer_byte_rate", "1000"));
+        for (int producer = 0; producer < 100; producer++) {
+            assertThat(produce("app", 100_000)).isLessThanOrEqualTo(90_000);
+            time.sleep(30_000);
+        }
+    }
+
+    @Test
+    void onlyItsOwnRaisedQuotaShortensAProducersThrottle() {
+        quotas.setClient("app", Map.of("producer_byte_rate", "1"));
+        produce("app", 100);
+        var boundMs =
+                quotas.throttleBoundMs(request(produceBody(), "app", 100, 0).request());
+
+        quotas.setClient("other", Map.of("producer_byte_rate", "1000"));
+        assertThat(boundMs.getAsInt()).isEqualTo(90_000);
+        quotas.setClient("app", Map.of());
+        assertThat(boundMs.getAsInt()).isZero();
     }
 
     @Test

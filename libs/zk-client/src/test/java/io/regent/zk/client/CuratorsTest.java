@@ -3,15 +3,27 @@ package io.regent.zk.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.test.TestingServer;
 import org.apache.zookeeper.KeeperException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 @Tag("thorough")
 class CuratorsTest {
@@ -61,6 +73,48 @@ class CuratorsTest {
             Refusals.Fault fault = Refusals.examine(address, ZkSecurity.NONE).orElseThrow();
             assertThat(fault.text()).contains("127.0.0.1:" + server.getPort(), "Connection refused");
             assertThat(fault.isOfTls()).isFalse();
+        }
+    }
+
+    @Test
+    void aWaitingClientWarnsOnceWithTheCause() throws Exception {
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.list = new CopyOnWriteArrayList<>();
+        logged.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(Refusals.class);
+        Level before = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(logged);
+        CompletableFuture<Void> session = new CompletableFuture<>();
+        try (ServerSocket foreign = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var waiting = Executors.newSingleThreadExecutor()) {
+            foreign.setSoTimeout(60_000);
+            String address = "127.0.0.1:" + foreign.getLocalPort();
+            var connected = waiting.submit(() -> Refusals.await(session, address, ZkSecurity.NONE, 60_000));
+            // Probes follow each other, so the second one after the warning shows that the first has been judged.
+            for (int afterWarning = 0; afterWarning < 2; ) {
+                try (Socket peer = foreign.accept()) {
+                    assertThat(connected).isNotDone();
+                    if (logged.list.stream()
+                            .anyMatch(line -> line.getFormattedMessage().contains(address))) {
+                        afterWarning++;
+                    }
+                    peer.getInputStream().readNBytes(4);
+                    peer.getOutputStream().write("Bad request\n".getBytes(StandardCharsets.US_ASCII));
+                }
+            }
+            session.complete(null);
+            connected.get();
+
+            assertThat(logged.list)
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .filteredOn(line -> line.contains(address))
+                    .singleElement()
+                    .asString()
+                    .contains("Still trying", "does not respond as ZooKeeper does");
+        } finally {
+            logger.detachAppender(logged);
+            logger.setLevel(before);
         }
     }
 }

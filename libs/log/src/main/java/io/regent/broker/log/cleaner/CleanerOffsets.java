@@ -94,13 +94,16 @@ final class CleanerOffsets {
 
     /** Each directory's file is written once, however many of its logs are removed. */
     synchronized void remove(Collection<PartitionLog> gone) {
-        for (PartitionLog log : gone) {
-            if (offsetsIn(log.logDir()).remove(log.topicPartition()) != null) {
-                changedDirs.add(log.logDir());
-            }
-        }
-        writeChanges();
-    }
+gone.forEach(log -> remove(log.topicPartition(), log.logDir()));
+writeChanges();
+}
+
+/** Removes an entry, which {@link #writeChanges} makes durable. */
+synchronized void remove(TopicPartition topicPartition, String logDir) {
+if (offsetsIn(logDir).remove(topicPartition) != null) {
+changedDirs.add(logDir);
+}
+}
 
     synchronized void writeChanges() {
         changedDirs.forEach(this::write);

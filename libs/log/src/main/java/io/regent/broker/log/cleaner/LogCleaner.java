@@ -418,4 +418,10 @@ public final class LogCleaner {
         gone.forEach(log -> uncleanable.remove(log.topicPartition()));
         offsets.remove(gone);
     }
+
+/** The same as {@link #forget} for a deleted log that could not be opened. */
+public void forgetUnopened(TopicPartition topicPartition, String logDir) {
+offsets.remove(topicPartition, logDir);
+offsets.writeChanges();
+}
 }

@@ -17,6 +17,7 @@ import io.regent.broker.log.directory.LogDirectory;
 import io.regent.common.ExpiryClock;
 import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.TieredTopics;
+import java.util.function.Supplier;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -522,10 +523,11 @@ public final class LogManager implements AutoCloseable {
      */
     private void forget(List<PartitionLog> gone) {
         housekeeping.cleaner().forget(gone);
+Set<TopicPartition> partitions = gone.stream().map(PartitionLog::topicPartition).collect(Collectors.toSet());
         gone.stream()
                 .map(PartitionLog::logDir)
                 .distinct()
-                .forEach(dir -> environment.writesIn(dir).runBookkeeping(() -> housekeeping.checkpointAll(dir)));
+                .forEach(dir -> environment.writesIn(dir).runBookkeeping(() -> housekeeping.checkpointDeletion(dir, partitions)));
     }
 
     /**
@@ -567,12 +569,7 @@ public final class LogManager implements AutoCloseable {
      */
     public void writeHighWatermarks(ToLongFunction<PartitionLog> highWatermark) {
         for (LogDirectory dir : directories.live()) {
-            List<Map.Entry<TopicPartition, Long>> offsets = new ArrayList<>();
-            for (PartitionLog log : logs.all()) {
-                if (log.logDir().equals(dir.path())) {
-                    offsets.add(Map.entry(log.topicPartition(), highWatermark.applyAsLong(log)));
-                }
-            }
+Supplier<List<Map.Entry<TopicPartition, Long>>> offsets = () -> logs.all().stream().filter(log -> log.logDir().equals(dir.path())).map(log -> Map.entry(log.topicPartition(), highWatermark.applyAsLong(log))).toList();
             housekeeping.onDisk(dir, "writing high watermarks", () -> dir.writeHighWatermarks(offsets));
         }
     }

@@ -9,6 +9,7 @@ import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.PausingSegment;
 import io.regent.broker.log.directory.OffsetCheckpointFile;
+import java.util.Map;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +65,20 @@ class StaleCheckpointsTest {
         PartitionLog log = logs.log(ORDERS);
         assertThat(values(log, log.logStartOffset())).containsExactly("new");
     }
+
+    @Test
+void aDeletionRemovesOnlyItsOwnHighWatermark() {
+TopicPartition bills = new TopicPartition("bills", 0);
+logs.start();
+logs.manager.moves().prefer(bills, logs.dir("a"));
+append(logs.log(bills), "kept");
+logs.manager.writeHighWatermarks(PartitionLog::logEndOffset);
+
+logs.manager.deleteAsync(List.of(ORDERS));
+
+assertThatANewLogSurvivesACrash();
+assertThat(logs.manager.readHighWatermarks()).isEqualTo(Map.of(bills, 1L));
+}
 
     @Test
     void aNewLogDoesNotInheritTheStartOfOneThatWasGoneAtStartup() throws IOException {

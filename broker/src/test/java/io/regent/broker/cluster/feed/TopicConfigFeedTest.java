@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
@@ -43,6 +44,7 @@ class TopicConfigFeedTest {
     private final TopicTraffic traffic = new TopicTraffic();
     private CompletableFuture<Map<String, VersionedConfig>> answer = new CompletableFuture<>();
     private BooleanSupplier connected = () -> true;
+    private int reads;
     private LogManager logs;
     private TopicConfigFeed feed;
 
@@ -54,6 +56,7 @@ class TopicConfigFeedTest {
 
         @Override
         public CompletableFuture<Map<String, VersionedConfig>> read(EntityType type, Collection<String> names) {
+            reads++;
             return answer;
         }
     };
@@ -92,6 +95,22 @@ class TopicConfigFeedTest {
 
         assertThat(logs.hasProvisionalConfig(partition)).isFalse();
         assertThat(log.config().retentionMs).isEqualTo(1000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void thePartitionsOfATopicShareARead(boolean hasId) {
+        Optional<Uuid> id = hasId ? Optional.of(Uuid.randomUuid()) : Optional.empty();
+        logs.setTopicOverrides(feed::forNewLog);
+        answer.complete(Map.of("orders", new VersionedConfig(OVERRIDES, true, 1)));
+        long startNs = System.nanoTime();
+
+        for (int partition = 0; partition < 10; partition++) {
+            logs.getOrCreate(new TopicPartition("orders", partition), id, true);
+        }
+
+        // A read is reused for one second.
+        assertThat(reads).isBetween(1, 1 + (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs));
     }
 
     @ParameterizedTest

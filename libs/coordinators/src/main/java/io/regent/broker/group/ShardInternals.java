@@ -15,7 +15,7 @@ final class ShardInternals {
             field.setAccessible(true);
             return (GroupMetadataManager) field.get(shard);
         } catch (ReflectiveOperationException e) {
-throw new LinkageError("The bundled state machine of groups has changed", e);
-}
+            throw new LinkageError("The bundled state machine of groups has changed", e);
+        }
     }
 }

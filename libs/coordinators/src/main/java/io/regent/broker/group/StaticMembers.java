@@ -8,13 +8,13 @@ import io.regent.kafka4.coordinator.group.GroupMetadataManager;
 import io.regent.kafka4.coordinator.group.classic.ClassicGroup;
 import io.regent.kafka4.coordinator.group.classic.ClassicGroupMember;
 import io.regent.kafka4.coordinator.group.classic.ClassicGroupState;
-import org.apache.kafka.common.requests.RequestContext;
-import java.util.concurrent.CompletableFuture;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.requests.RequestContext;
 
 /**
  * Rebalances a classic group when a static member restarts with other topics. The bundled state machine would return
@@ -30,7 +30,8 @@ final class StaticMembers {
      * Must be called in the event of a join, before the state machine gets it. The new topics are then stored only
      * together with their assignment, so a coordinator that takes over during the rebalance sees the change too.
      */
-    static void rebalanceIfTopicsChange(GroupCoordinatorShard shard, RequestContext context, JoinGroupRequestData join) {
+    static void rebalanceIfTopicsChange(
+            GroupCoordinatorShard shard, RequestContext context, JoinGroupRequestData join) {
         if (join.groupInstanceId() == null || !join.memberId().isEmpty()) {
             return;
         }
@@ -38,10 +39,12 @@ final class StaticMembers {
         if (groups.maybeGroup(join.groupId(), GroupPartition.LATEST) instanceof ClassicGroup group
                 && replacesStableConsumer(join, group)
                 && changesTopics(join, group)) {
-// The state machine does rebalance for a running member, so the replaced one subscribes first. That writes
-// no records, since the group keeps its members. The real join then fences the replaced member.
-JoinGroupRequestData resubscription = join.duplicate().setMemberId(group.staticMemberId(join.groupInstanceId())).setReason("the static member has restarted with other topics");
-shard.classicGroupJoin(Relocated.context(context), resubscription, new CompletableFuture<>(), true);
+            // The state machine does rebalance for a running member, so the replaced one subscribes first. That writes
+            // no records, since the group keeps its members. The real join then fences the replaced member.
+            JoinGroupRequestData resubscription = join.duplicate()
+                    .setMemberId(group.staticMemberId(join.groupInstanceId()))
+                    .setReason("the static member has restarted with other topics");
+            shard.classicGroupJoin(Relocated.context(context), resubscription, new CompletableFuture<>(), true);
         }
     }
 

@@ -70,19 +70,23 @@ class StaticMembersTest {
     }
 
     @Test
-void theRebalanceWaitsForTheOtherMemberAndFencesTheReplacedOne() {
-formGroup();
-byte[] former = subscription("a", "b");
-String leaderId = joined("leader", former).memberId();
-String replacedId = joined("follower", former).memberId();
+    void theRebalanceWaitsForTheOtherMemberAndFencesTheReplacedOne() {
+        formGroup();
+        byte[] former = subscription("a", "b");
+        String leaderId = joined("leader", former).memberId();
+        String replacedId = joined("follower", former).memberId();
 
-var restarted = join(request("follower", subscription("c")));
-var leader = resultOf(join(request("leader", former).setMemberId(leaderId)));
+        var restarted = join(request("follower", subscription("c")));
+        var leader = resultOf(join(request("leader", former).setMemberId(leaderId)));
 
-assertThat(resultOf(restarted).generationId()).isEqualTo(3);
-assertThat(leader.members()).extracting(member -> member.metadata()).containsExactlyInAnyOrder(former, subscription("c"));
-assertThat(resultOf(join(request("follower", former).setMemberId(replacedId))).errorCode()).isEqualTo(Errors.FENCED_INSTANCE_ID.code());
-}
+        assertThat(resultOf(restarted).generationId()).isEqualTo(3);
+        assertThat(leader.members())
+                .extracting(member -> member.metadata())
+                .containsExactlyInAnyOrder(former, subscription("c"));
+        assertThat(resultOf(join(request("follower", former).setMemberId(replacedId)))
+                        .errorCode())
+                .isEqualTo(Errors.FENCED_INSTANCE_ID.code());
+    }
 
     @Test
     void theOnlyMemberAssignsItsNewTopicsInANewGeneration() {

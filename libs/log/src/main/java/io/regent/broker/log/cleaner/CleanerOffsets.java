@@ -94,16 +94,16 @@ final class CleanerOffsets {
 
     /** Each directory's file is written once, however many of its logs are removed. */
     synchronized void remove(Collection<PartitionLog> gone) {
-gone.forEach(log -> remove(log.topicPartition(), log.logDir()));
-writeChanges();
-}
+        gone.forEach(log -> remove(log.topicPartition(), log.logDir()));
+        writeChanges();
+    }
 
-/** Removes an entry, which {@link #writeChanges} makes durable. */
-synchronized void remove(TopicPartition topicPartition, String logDir) {
-if (offsetsIn(logDir).remove(topicPartition) != null) {
-changedDirs.add(logDir);
-}
-}
+    /** Removes an entry, which {@link #writeChanges} makes durable. */
+    synchronized void remove(TopicPartition topicPartition, String logDir) {
+        if (offsetsIn(logDir).remove(topicPartition) != null) {
+            changedDirs.add(logDir);
+        }
+    }
 
     synchronized void writeChanges() {
         changedDirs.forEach(this::write);

@@ -419,9 +419,9 @@ public final class LogCleaner {
         offsets.remove(gone);
     }
 
-/** The same as {@link #forget} for a deleted log that could not be opened. */
-public void forgetUnopened(TopicPartition topicPartition, String logDir) {
-offsets.remove(topicPartition, logDir);
-offsets.writeChanges();
-}
+    /** The same as {@link #forget} for a deleted log that could not be opened. */
+    public void forgetUnopened(TopicPartition topicPartition, String logDir) {
+        offsets.remove(topicPartition, logDir);
+        offsets.writeChanges();
+    }
 }

@@ -3,8 +3,6 @@ package io.regent.broker.log.directory;
 import io.regent.broker.log.DiskSpace;
 import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.PartitionLog;
-import java.util.function.Supplier;
-import java.util.Set;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -17,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
@@ -177,18 +177,19 @@ public final class LogDirectory {
         }
     }
 
-/** Collects the offsets under the lock, so that it cannot undo {@link #removeHighWatermarks}. */
-public synchronized void writeHighWatermarks(Supplier<List<Map.Entry<TopicPartition, Long>>> offsets) throws IOException {
-highWatermarks.write(offsets.get());
-}
+    /** Collects the offsets under the lock, so that it cannot undo {@link #removeHighWatermarks}. */
+    public synchronized void writeHighWatermarks(Supplier<List<Map.Entry<TopicPartition, Long>>> offsets)
+            throws IOException {
+        highWatermarks.write(offsets.get());
+    }
 
-/** After a crash, a later log of the same name would otherwise count unreplicated records as committed. */
-public synchronized void removeHighWatermarks(Set<TopicPartition> deleted) throws IOException {
-Map<TopicPartition, Long> offsets = new HashMap<>(readHighWatermarks());
-if (offsets.keySet().removeAll(deleted)) {
-highWatermarks.write(offsets);
-}
-}
+    /** After a crash, a later log of the same name would otherwise count unreplicated records as committed. */
+    public synchronized void removeHighWatermarks(Set<TopicPartition> deleted) throws IOException {
+        Map<TopicPartition, Long> offsets = new HashMap<>(readHighWatermarks());
+        if (offsets.keySet().removeAll(deleted)) {
+            highWatermarks.write(offsets);
+        }
+    }
 
     public void checkpointRecoveryPoints(Collection<PartitionLog> logs) throws IOException {
         Map<TopicPartition, Long> points = new HashMap<>();

@@ -256,10 +256,12 @@ final class LogHousekeeping {
         gone.forEach(departed::remove);
     }
 
-void checkpointDeletion(String path, Set<TopicPartition> deleted) {
-checkpointAll(path);
-directories.find(path).ifPresent(dir -> onDisk(dir, "writing high watermarks", () -> dir.removeHighWatermarks(deleted)));
-}
+    void checkpointDeletion(String path, Set<TopicPartition> deleted) {
+        checkpointAll(path);
+        directories
+                .find(path)
+                .ifPresent(dir -> onDisk(dir, "writing high watermarks", () -> dir.removeHighWatermarks(deleted)));
+    }
 
     /** Removes a log from the checkpoints of its directory in the background. */
     void departed(PartitionLog log) {
@@ -352,8 +354,8 @@ directories.find(path).ifPresent(dir -> onDisk(dir, "writing high watermarks", (
                 () -> "renaming " + dir,
                 () -> Utils.atomicMoveWithFallback(dir.toPath(), retired.toPath()));
         directories.find(dir.getParent()).ifPresent(directory -> directory.forget(topicPartition));
-cleaner.forgetUnopened(topicPartition, dir.getParent());
-checkpointDeletion(dir.getParent(), Set.of(topicPartition));
+        cleaner.forgetUnopened(topicPartition, dir.getParent());
+        checkpointDeletion(dir.getParent(), Set.of(topicPartition));
     }
 
     /** Renames a log that has left the manager's map, and closes its files later: reads may be in flight. */

@@ -17,7 +17,6 @@ import io.regent.broker.log.directory.LogDirectory;
 import io.regent.common.ExpiryClock;
 import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.TieredTopics;
-import java.util.function.Supplier;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -523,11 +523,14 @@ public final class LogManager implements AutoCloseable {
      */
     private void forget(List<PartitionLog> gone) {
         housekeeping.cleaner().forget(gone);
-Set<TopicPartition> partitions = gone.stream().map(PartitionLog::topicPartition).collect(Collectors.toSet());
+        Set<TopicPartition> partitions =
+                gone.stream().map(PartitionLog::topicPartition).collect(Collectors.toSet());
         gone.stream()
                 .map(PartitionLog::logDir)
                 .distinct()
-                .forEach(dir -> environment.writesIn(dir).runBookkeeping(() -> housekeeping.checkpointDeletion(dir, partitions)));
+                .forEach(dir -> environment
+                        .writesIn(dir)
+                        .runBookkeeping(() -> housekeeping.checkpointDeletion(dir, partitions)));
     }
 
     /**
@@ -569,7 +572,10 @@ Set<TopicPartition> partitions = gone.stream().map(PartitionLog::topicPartition)
      */
     public void writeHighWatermarks(ToLongFunction<PartitionLog> highWatermark) {
         for (LogDirectory dir : directories.live()) {
-Supplier<List<Map.Entry<TopicPartition, Long>>> offsets = () -> logs.all().stream().filter(log -> log.logDir().equals(dir.path())).map(log -> Map.entry(log.topicPartition(), highWatermark.applyAsLong(log))).toList();
+            Supplier<List<Map.Entry<TopicPartition, Long>>> offsets = () -> logs.all().stream()
+                    .filter(log -> log.logDir().equals(dir.path()))
+                    .map(log -> Map.entry(log.topicPartition(), highWatermark.applyAsLong(log)))
+                    .toList();
             housekeeping.onDisk(dir, "writing high watermarks", () -> dir.writeHighWatermarks(offsets));
         }
     }

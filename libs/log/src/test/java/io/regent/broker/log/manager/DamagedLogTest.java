@@ -113,17 +113,17 @@ class DamagedLogTest {
         assertThat(values(manager.getLog(ORDERS).orElseThrow(), 0)).containsExactly("1", "2");
     }
 
-@Test
-void aDamagedLogKeepsItsCleanerOffsetUntilItIsDeleted() throws IOException {
-Path checkpoint = Files.writeString(temp.resolve("cleaner-offset-checkpoint"), "0\n2\norders 0 2\nbills 0 0\n");
-setBatchLength(1);
-start();
-assertThat(checkpoint).content().contains("orders 0 2");
+    @Test
+    void aDamagedLogKeepsItsCleanerOffsetUntilItIsDeleted() throws IOException {
+        Path checkpoint = Files.writeString(temp.resolve("cleaner-offset-checkpoint"), "0\n2\norders 0 2\nbills 0 0\n");
+        setBatchLength(1);
+        start();
+        assertThat(checkpoint).content().contains("orders 0 2");
 
-manager.deleteAsync(List.of(ORDERS));
+        manager.deleteAsync(List.of(ORDERS));
 
-assertThat(checkpoint).content().contains("bills").doesNotContain("orders");
-}
+        assertThat(checkpoint).content().contains("bills").doesNotContain("orders");
+    }
 
     @Test
     void aTopicWithADamagedLogCanBeDeletedAndCreatedAgain() throws IOException {

@@ -9,11 +9,11 @@ import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.PausingSegment;
 import io.regent.broker.log.directory.OffsetCheckpointFile;
-import java.util.Map;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.ControlRecordType;
@@ -67,18 +67,18 @@ class StaleCheckpointsTest {
     }
 
     @Test
-void aDeletionRemovesOnlyItsOwnHighWatermark() {
-TopicPartition bills = new TopicPartition("bills", 0);
-logs.start();
-logs.manager.moves().prefer(bills, logs.dir("a"));
-append(logs.log(bills), "kept");
-logs.manager.writeHighWatermarks(PartitionLog::logEndOffset);
+    void aDeletionRemovesOnlyItsOwnHighWatermark() {
+        TopicPartition bills = new TopicPartition("bills", 0);
+        logs.start();
+        logs.manager.moves().prefer(bills, logs.dir("a"));
+        append(logs.log(bills), "kept");
+        logs.manager.writeHighWatermarks(PartitionLog::logEndOffset);
 
-logs.manager.deleteAsync(List.of(ORDERS));
+        logs.manager.deleteAsync(List.of(ORDERS));
 
-assertThatANewLogSurvivesACrash();
-assertThat(logs.manager.readHighWatermarks()).isEqualTo(Map.of(bills, 1L));
-}
+        assertThatANewLogSurvivesACrash();
+        assertThat(logs.manager.readHighWatermarks()).isEqualTo(Map.of(bills, 1L));
+    }
 
     @Test
     void aNewLogDoesNotInheritTheStartOfOneThatWasGoneAtStartup() throws IOException {

@@ -122,15 +122,16 @@ final class UnluckyCluster implements AutoCloseable {
     private void addTlsListener(int broker) throws IOException, GeneralSecurityException {
         Certificates certificates = new Certificates(directory);
         certificates.trustAnExpiredOne();
-        String listeners =
-                "PLAINTEXT://127.0.0.1:%d,SSL://127.0.0.1:%d".formatted(nodes.portOf(broker), TestPorts.next());
+        // The other brokers lack the TLS listener, so advertising it would cause a warning.
+        String advertised = "PLAINTEXT://127.0.0.1:" + nodes.portOf(broker);
+        String listeners = advertised + ",SSL://127.0.0.1:" + TestPorts.next();
         nodes.local()
                 .files()
                 .amend(
                         NodeName.broker(broker),
                         Settings.merged(
                                 certificates.identity("broker"),
-                                Map.of("listeners", listeners, "advertised.listeners", listeners)));
+                                Map.of("listeners", listeners, "advertised.listeners", advertised)));
     }
 
     private static Optional<String> createMissing(Admin admin, List<Placement> partitions) throws Exception {

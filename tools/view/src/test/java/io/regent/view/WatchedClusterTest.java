@@ -144,6 +144,8 @@ class WatchedClusterTest {
         settings.put("ssl.truststore.location", trusted.toString());
         settings.put("super.users", "User:ANONYMOUS");
         settings.put("listeners", "PLAINTEXT://" + broker.address + ",SSL://127.0.0.1:" + TestPorts.next());
+        // The other brokers lack the TLS listener, so advertising it would cause a warning.
+        settings.put("advertised.listeners", "PLAINTEXT://" + broker.address);
         broker.override(settings);
     }
 

@@ -68,9 +68,8 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
             Supplier<CompletableFuture<Boolean>> ifRootsAreMissing,
             BiFunction<KnownBrokers, Integer, CompletableFuture<KnownBrokers>> inherited) {
         CompletableFuture<List<Optional<Znode>>> roots =
-                handle.readAll(Stream.of(ROOTS, OPERATIONS, List.of(EpochFloorsZnode.PATH))
-                        .flatMap(List::stream)
-                        .toList());
+                handle.readAll(Stream.concat(ROOTS.stream(), OPERATIONS.stream()).toList());
+        CompletableFuture<EpochFloors> floors = readEpochFloors();
         return roots.thenCompose(read -> {
             CompletableFuture<Boolean> isWritable =
                     read.subList(0, ROOTS.size()).stream().allMatch(Optional::isPresent)
@@ -78,11 +77,11 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
                             : ifRootsAreMissing.get();
             CompletableFuture<KnownBrokers> known = inherited.apply(
                     knownBrokers(read.get(0)), read.get(1).map(Znode::version).orElse(0));
-            return CompletableFuture.allOf(isWritable, known)
+            return CompletableFuture.allOf(isWritable, known, floors)
                     .thenApply(done -> new StoredHistory(
                             known.join(),
-                            operations(read.subList(ROOTS.size(), read.size() - 1)),
-                            epochFloors(read.getLast()),
+                            operations(read.subList(ROOTS.size(), read.size())),
+                            floors.join(),
                             isWritable.join()));
         });
     }
@@ -127,6 +126,18 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
 
     private static KnownBrokers knownBrokers(Optional<Znode> znode) {
         return decoded(znode, found -> KnownBrokersZnode.decode(found.data())).orElse(KnownBrokers.NONE);
+    }
+
+    /** A controller must work without the right to read them. */
+    private CompletableFuture<EpochFloors> readEpochFloors() {
+        return handle.read(EpochFloorsZnode.PATH).thenApply(HistoryLoader::epochFloors).exceptionally(thrown -> {
+            ZkFailure failure = ZkFailure.of(thrown);
+            if (!failure.is(Code.NOAUTH)) {
+                throw failure;
+            }
+            LOG.warn("Cannot read {}, so consumers may skip records of a deleted topic that is created again: {}", EpochFloorsZnode.PATH, failure.getMessage());
+            return EpochFloors.NONE;
+        });
     }
 
     private static EpochFloors epochFloors(Optional<Znode> znode) {

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -202,6 +203,31 @@ class LostReplyTest extends LossyStore {
                 .extracting(StoreEvent.Committed::ticket)
                 .containsExactly(0L, 1L, 2L);
         assertThat(zk.stat("/t").getVersion()).isEqualTo(1);
+    }
+
+    @Test
+    void aTermThatMayNotReadTheEpochFloorsLoadsAndWrites() throws Exception {
+        zk.create("/regent", null);
+        zk.create(EpochFloorsZnode.PATH, null);
+        zk.admin.setACL(EpochFloorsZnode.PATH, new ArrayList<>(List.of(new ACL(ZooDefs.Perms.ADMIN, ZooDefs.Ids.ANYONE_ID_UNSAFE))), -1);
+
+        assertWorksWithoutEpochFloors();
+    }
+
+    @Test
+    void aTermOverwritesEpochFloorsThatItCannotParse() throws Exception {
+        zk.create("/regent", null);
+        zk.create(EpochFloorsZnode.PATH, "garbage");
+
+        assertWorksWithoutEpochFloors();
+        assertThat(zk.stat(EpochFloorsZnode.PATH).getVersion()).isEqualTo(1);
+    }
+
+    private void assertWorksWithoutEpochFloors() {
+        Term term = win();
+        assertThat(probe.awaitEvent(StoreEvent.Loaded.class, loaded -> loaded.term().equals(term)).history().epochFloors()).isEqualTo(EpochFloors.NONE);
+        store.commit(term, 0, List.of(new Write.Put(EpochFloorsZnode.PATH, ZkFixture.bytes("new"))));
+        probe.awaitEvent(StoreEvent.Committed.class, committed -> committed.ticket() == 0);
     }
 
     @Test

@@ -1,4 +1,4 @@
-"""Deletes and creates a topic under a producer and two consumers, and prints how many new records each consumer reads.
+"""Deletes and creates a topic under a producer and three consumers, and prints how many new records each consumer reads.
 
 Arguments: the bootstrap servers, the topic, and the seconds that each step may take.
 """
@@ -21,8 +21,8 @@ def create_and_write(prefix, count):
     assert producer.flush(timeout) == 0
 
 
-def start(group, commits=True):
-    settings = {"group.id": f"{topic}-{group}", "auto.offset.reset": "earliest", "enable.auto.commit": commits}
+def start(group):
+    settings = {"group.id": f"{topic}-{group}", "auto.offset.reset": "earliest"}
     consumer = Consumer({**client, **settings})
     consumer.subscribe([topic])
     return consumer
@@ -40,15 +40,26 @@ def read(consumer, prefix, count):
 
 
 create_and_write("old", 100)
-running, stopping = start("running", commits=False), start("restarted")
-assert read(running, "old", 100) == read(stopping, "old", 100) == 100
+running, stopping, closing = start("running"), start("restarted"), start("late")
+assert read(running, "old", 100) == read(stopping, "old", 100) == read(closing, "old", 100) == 100
+old_position = closing.position(closing.assignment())
+closing.close()
 stopping.close()
 
 admin.delete_topics([topic], operation_timeout=timeout)[topic].result()
 create_and_write("new", 300)
 
-restarted = start("restarted")
+# Whether close() commits the old position after the creation is a race, so this sends that commit itself.
+committer = Consumer({**client, "group.id": f"{topic}-late"})
+committer.commit(offsets=old_position, asynchronous=False)
+committer.close()
+
+restarted, late = start("restarted"), start("late")
 print("running:", read(running, "new", 300))
 print("restarted:", read(restarted, "new", 300))
+print("committed late:", read(late, "new", 300))
+late.commit(offsets=late.position(late.assignment()), asynchronous=False)
+print("new position:", late.committed(late.assignment(), timeout)[0].offset)
+late.close()
 running.close()
 restarted.close()

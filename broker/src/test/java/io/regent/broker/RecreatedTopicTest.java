@@ -8,12 +8,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
@@ -79,6 +82,21 @@ class RecreatedTopicTest {
         try (KafkaConsumer<String, String> consumer = subscribe("refunds")) {
             assertReads(consumer, List.of("later"));
         }
+    }
+
+    @Test
+    void aClientThatAlwaysSendsEpochZeroKeepsItsOffsets() throws Exception {
+        createAndWrite("bills", 1);
+        admin.deleteTopics(List.of("bills")).all().get();
+        createAndWrite("bills", 3);
+        var offsets = Map.of(new TopicPartition("bills", 0), new OffsetAndMetadata(2, Optional.of(0), ""));
+
+        admin.alterConsumerGroupOffsets("bills", offsets).all().get();
+
+        assertThat(admin.listConsumerGroupOffsets("bills")
+                        .partitionsToOffsetAndMetadata()
+                        .get())
+                .isEqualTo(offsets);
     }
 
     private List<String> createAndWrite(String topic, int count) throws Exception {

@@ -22,14 +22,26 @@ import org.junit.jupiter.api.Test;
 /**
  * A topic is deleted and created again under the clients that need a process. {@code RecreatedTopicTest} has Java 3.9.
  */
-@Tag("long")
+@Tag("thorough")
 class RecreatedTopicIT {
     @AutoClose
     private static ItCluster cluster;
 
     @BeforeAll
     static void startCluster() throws Exception {
-        cluster = ItCluster.start(1, Map.of("auto.create.topics.enable", "false"));
+        cluster = ItCluster.start(
+                1,
+                Map.of(
+                        "auto.create.topics.enable",
+                        "false",
+                        "offsets.topic.num.partitions",
+                        "1",
+                        "group.initial.rebalance.delay.ms",
+                        "0",
+                        "group.consumer.heartbeat.interval.ms",
+                        "300",
+                        "group.consumer.min.heartbeat.interval.ms",
+                        "300"));
     }
 
     @Test
@@ -64,6 +76,7 @@ class RecreatedTopicIT {
                 "refunds",
                 Long.toString(ItCluster.TIMEOUT.toSeconds()));
 
-        assertThat(PeerProcess.run(command, "").succeeded().lines()).contains("running: 300", "restarted: 300");
+        assertThat(PeerProcess.run(command, "").succeeded().lines())
+                .contains("running: 300", "restarted: 300", "committed late: 300", "new position: 300");
     }
 }

@@ -67,8 +67,8 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
     private CompletableFuture<StoredHistory> load(
             Supplier<CompletableFuture<Boolean>> ifRootsAreMissing,
             BiFunction<KnownBrokers, Integer, CompletableFuture<KnownBrokers>> inherited) {
-        CompletableFuture<List<Optional<Znode>>> roots =
-                handle.readAll(Stream.concat(ROOTS.stream(), OPERATIONS.stream()).toList());
+        CompletableFuture<List<Optional<Znode>>> roots = handle.readAll(
+                Stream.concat(ROOTS.stream(), OPERATIONS.stream()).toList());
         CompletableFuture<EpochFloors> floors = readEpochFloors();
         return roots.thenCompose(read -> {
             CompletableFuture<Boolean> isWritable =
@@ -130,14 +130,19 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
 
     /** A controller must work without the right to read them. */
     private CompletableFuture<EpochFloors> readEpochFloors() {
-        return handle.read(EpochFloorsZnode.PATH).thenApply(HistoryLoader::epochFloors).exceptionally(thrown -> {
-            ZkFailure failure = ZkFailure.of(thrown);
-            if (!failure.is(Code.NOAUTH)) {
-                throw failure;
-            }
-            LOG.warn("Cannot read {}, so consumers may skip records of a deleted topic that is created again: {}", EpochFloorsZnode.PATH, failure.getMessage());
-            return EpochFloors.NONE;
-        });
+        return handle.read(EpochFloorsZnode.PATH)
+                .thenApply(HistoryLoader::epochFloors)
+                .exceptionally(thrown -> {
+                    ZkFailure failure = ZkFailure.of(thrown);
+                    if (!failure.is(Code.NOAUTH)) {
+                        throw failure;
+                    }
+                    LOG.warn(
+                            "Cannot read {}, so consumers may skip records of a deleted topic that is created again: {}",
+                            EpochFloorsZnode.PATH,
+                            failure.getMessage());
+                    return EpochFloors.NONE;
+                });
     }
 
     private static EpochFloors epochFloors(Optional<Znode> znode) {

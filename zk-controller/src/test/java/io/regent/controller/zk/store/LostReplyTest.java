@@ -209,7 +209,10 @@ class LostReplyTest extends LossyStore {
     void aTermThatMayNotReadTheEpochFloorsLoadsAndWrites() throws Exception {
         zk.create("/regent", null);
         zk.create(EpochFloorsZnode.PATH, null);
-        zk.admin.setACL(EpochFloorsZnode.PATH, new ArrayList<>(List.of(new ACL(ZooDefs.Perms.ADMIN, ZooDefs.Ids.ANYONE_ID_UNSAFE))), -1);
+        zk.admin.setACL(
+                EpochFloorsZnode.PATH,
+                new ArrayList<>(List.of(new ACL(ZooDefs.Perms.ADMIN, ZooDefs.Ids.ANYONE_ID_UNSAFE))),
+                -1);
 
         assertWorksWithoutEpochFloors();
     }
@@ -225,7 +228,11 @@ class LostReplyTest extends LossyStore {
 
     private void assertWorksWithoutEpochFloors() {
         Term term = win();
-        assertThat(probe.awaitEvent(StoreEvent.Loaded.class, loaded -> loaded.term().equals(term)).history().epochFloors()).isEqualTo(EpochFloors.NONE);
+        assertThat(probe.awaitEvent(
+                                StoreEvent.Loaded.class, loaded -> loaded.term().equals(term))
+                        .history()
+                        .epochFloors())
+                .isEqualTo(EpochFloors.NONE);
         store.commit(term, 0, List.of(new Write.Put(EpochFloorsZnode.PATH, ZkFixture.bytes("new"))));
         probe.awaitEvent(StoreEvent.Committed.class, committed -> committed.ticket() == 0);
     }

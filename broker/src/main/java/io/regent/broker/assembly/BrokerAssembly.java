@@ -279,7 +279,11 @@ public final class BrokerAssembly {
         // The admin endpoint already serves while the logs are recovered, before there are coordinators.
         CompletableFuture<Coordinators> coordinating = new CompletableFuture<>();
         CompletableFuture<ReplicaManager> replicating = new CompletableFuture<>();
-        Supplier<HealthReport> health = () -> findings.addTo(health(self, storage, controller, replicating));
+        Supplier<HealthReport> health = () -> findings.addTo(health(self, storage, controller, replicating))
+                .withControllerObstacles(Optional.of(
+                        config.hasControllerRole()
+                                ? controller.fitnessErrors()
+                                : List.of(HealthReport.NO_CONTROLLER_ROLE)));
         parts.push("count of findings", new HealthMetrics(health));
         findings.problemsFrom(() -> zooKeeper.problems(nameOf(self), System.currentTimeMillis()));
         Supplier<List<HealthFinding>> processWarnings = watchProcess(self, storage);

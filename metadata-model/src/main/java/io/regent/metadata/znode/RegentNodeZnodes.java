@@ -23,7 +23,22 @@ public final class RegentNodeZnodes {
     /** An id with at most so many digits fits an int. */
     private static final Pattern ID = Pattern.compile("\\d{1,10}");
 
+    private static final String NOMINEE = "nominee-";
+
     private RegentNodeZnodes() {}
+
+    /** An ephemeral znode without data. While it exists, this node is preferred instead of the registered ones. */
+    public static String nominationPath(int nodeId) {
+        return PREFERRED + "/" + NOMINEE + nodeId;
+    }
+
+    /** The nominated nodes among the children of {@link #PREFERRED}. */
+    public static Set<Integer> nominees(Collection<String> children) {
+        return ids(children.stream()
+                .filter(name -> name.startsWith(NOMINEE))
+                .map(name -> name.substring(NOMINEE.length()))
+                .toList());
+    }
 
     /** The node ids in the names of one parent's children; other names are ignored. */
     public static Set<Integer> ids(Collection<String> children) {

@@ -7,6 +7,7 @@ import io.regent.cli.cluster.ClusterCommand;
 import io.regent.cli.common.CommandProvider;
 import io.regent.cli.completion.CompletionCommand;
 import io.regent.cli.config.ConfigCommand;
+import io.regent.cli.controller.ControllerCommand;
 import io.regent.cli.feature.FeatureCommand;
 import io.regent.cli.group.GroupCommand;
 import io.regent.cli.health.HealthCommand;
@@ -53,6 +54,7 @@ final class RegentCommand implements Callable<Integer> {
             Map.entry("config", ConfigCommand::new),
             Map.entry("transaction", TransactionCommand::new),
             Map.entry("health", HealthCommand::new),
+            Map.entry("controller", ControllerCommand::new),
             Map.entry("container", ContainerCommand::new));
 
     @Spec
@@ -76,6 +78,7 @@ final class RegentCommand implements Callable<Integer> {
                 new BrokerCommand(),
                 new CheckCommand(),
                 cluster,
+                new ControllerCommand(),
                 new TopicCommand(),
                 new ProduceCommand(),
                 new ConsumeCommand(),

@@ -124,6 +124,7 @@ class DryRunTest {
             replicas cancel --zookeeper ZOOKEEPER/planned
             replicas release 9 LIVE
             replicas elect LIVE
+            controller move LIVE
             maintenance enter 1 --force LIVE
             maintenance leave 2 LIVE
             backup begin ~/backup --zookeeper ZOOKEEPER/fresh

@@ -169,7 +169,7 @@ class LauncherScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"check", "replicas", "maintenance", "backup", "migrate"})
+    @ValueSource(strings = {"check", "replicas", "maintenance", "controller", "backup", "migrate"})
     void aCommandThatReadsZooKeeperGetsTheLoginAndPlugInsOfTheNodeButNotItsPorts(String command) throws Exception {
         String options = "-javaagent:exporter.jar=9999 -Da=1 -Xss2m -Dcom.sun.management.jmxremote.port=9999";
         Map<String, String> ofNode = Map.of("KAFKA_OPTS", options, "CLASSPATH", "/plugins/*", "JMX_PORT", "9999");

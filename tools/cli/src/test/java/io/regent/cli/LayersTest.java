@@ -32,6 +32,7 @@ class LayersTest {
                         "io.regent.cli.replicas",
                         "io.regent.cli.maintenance",
                         "io.regent.cli.incidents",
+                        "io.regent.cli.controller",
                         "io.regent.cli")
                 .check(classes);
     }

@@ -111,7 +111,7 @@ public enum Problem {
     LOG_WITHOUT_ID(
             Level.ERROR,
             "These logs have no topic id yet, so Kafka 4 would replace them by empty ones",
-            "Keep the logs. With all brokers running, delete the znode /controller: the next controller makes them "
+            "Keep the logs. With all brokers running, run \"regent controller move\" or delete the znode /controller: the next controller makes them "
                     + "store the ids. Kafka 2.8 does not do that when it creates a log."),
     LOG_EXPIRED(
             Level.ERROR,

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Being unfit delays a node's election for a vacant {@code /controller}, but does not prevent it. A poor
  *       controller is better than none.
  *   <li>Only a preferred node replaces a working controller. It must reach half of the brokers and have no errors in
- *       its fitness, and {@link #MAX_TAKEOVERS} limits how often it tries.
+ *       its fitness, and {@link #MAX_TAKEOVERS} limits how often it tries. While a command nominates a node, that node
+ *       is the only preferred one.
  *   <li>The holder that this class tracks may be out of date. ZooKeeper alone decides an election.
  * </ul>
  */
@@ -81,7 +82,7 @@ public final class Candidate {
     private final Map<Integer, Integer> removedInEpoch = new HashMap<>();
 
     private StoreEvent.ControllerObserved znode = new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false);
-    private Set<Integer> preferredNodes = Set.of();
+    private StoreEvent.PreferredControllersObserved preferred = new StoreEvent.PreferredControllersObserved(Set.of());
     private long failures;
     private long lastFailureMs;
     private boolean unreachabilityLogged;
@@ -117,12 +118,23 @@ public final class Candidate {
         }
         Optional<String> unfit = reachability.missesMost(step)
                 ? Optional.of(reachability.describe(step))
-                : fitness.disqualification().or(peers.cuts()::reasonToYield);
+                : fitness.disqualification().or(peers.cuts()::reasonToYield).or(this::reasonToYieldToNominee);
         if (unfit.isPresent() && !peers.isThisNodeSuspected()) {
             runAfterOthers(unfit.get(), step);
         } else {
             race(new ElectionEffect.RunForController(), step);
         }
+    }
+
+    /** Kafka's broker cannot take over, and would rarely win an open election against Regent's nodes. */
+    private Optional<String> reasonToYieldToNominee() {
+        if (!preferred.areNominated()) {
+            return Optional.empty();
+        }
+        return peers.registered().stream()
+                .filter(broker -> broker.tag().isEmpty() && preferred.nodeIds().contains(broker.id()))
+                .findFirst()
+                .map(broker -> "a command moves the controller to broker " + broker.id());
     }
 
     void runAfterOthers(String reason, Step step) {
@@ -287,15 +299,18 @@ public final class Candidate {
         }
     }
 
-    void preferred(Set<Integer> nodeIds, Step step) {
-        preferredNodes = Set.copyOf(nodeIds);
+    void preferred(StoreEvent.PreferredControllersObserved observed, Step step) {
+        preferred = observed;
         takeOverIfPreferred(step);
     }
 
     /** A node must have seen its own entry, or another preferred node might not know it, and take the role back. */
     private boolean isPreferredTo(OptionalInt owner) {
-        boolean isListed = settings.candidacy() == Candidacy.PREFERRED && preferredNodes.contains(settings.nodeId());
-        return isListed && owner.isPresent() && !preferredNodes.contains(owner.getAsInt());
+        boolean isEligible = preferred.areNominated()
+                ? settings.candidacy() != Candidacy.NEVER
+                : settings.candidacy() == Candidacy.PREFERRED;
+        boolean isListed = isEligible && preferred.nodeIds().contains(settings.nodeId());
+        return isListed && owner.isPresent() && !preferred.nodeIds().contains(owner.getAsInt());
     }
 
     /**

@@ -134,7 +134,7 @@ public final class Election {
                 incumbent.reportsChanged(step);
                 candidate.reportsChanged(step);
             }
-            case StoreEvent.PreferredControllersObserved observed -> candidate.preferred(observed.nodeIds(), step);
+            case StoreEvent.PreferredControllersObserved observed -> candidate.preferred(observed, step);
             case StoreEvent.ImageStale stale -> incumbent.renew(stale.reason(), step);
             case StoreEvent.CommitFailed late when !incumbent.holds(late.term()) -> {}
             case StoreEvent.CommitFailed failed -> failed("a commit failed: " + failed.reason(), step);

@@ -101,8 +101,16 @@ public sealed interface StoreEvent {
     /** All nodes that have only the controller role, and so no registration under {@code /brokers/ids}. */
     record ControllerOnlyNodesObserved(List<BrokerRegistration> controllers) implements ForMembership {}
 
-    /** The nodes that are configured as preferred controllers. */
-    record PreferredControllersObserved(Set<Integer> nodeIds) implements ForElection {}
+    /**
+     * The preferred controllers.
+     *
+     * @param areNominated whether a command has named these nodes, in place of those that are configured as preferred
+     */
+    record PreferredControllersObserved(Set<Integer> nodeIds, boolean areNominated) implements ForElection {
+        public PreferredControllersObserved(Set<Integer> nodeIds) {
+            this(nodeIds, false);
+        }
+    }
 
     /**
      * The witnesses' reports about silent nodes, after each change.

@@ -105,6 +105,23 @@ class PreferredControllerTest extends LoopFixture {
     }
 
     @Test
+    void anOrdinaryNodeTakesOverOnlyWhenItIsTheNominee() {
+        start(Candidacy.ORDINARY);
+        deliver(lostTo(1), new StoreEvent.PreferredControllersObserved(Set.of(NODE + 1), true));
+        assertThat(store.takenOverFrom).isEmpty();
+
+        deliver(new StoreEvent.PreferredControllersObserved(Set.of(NODE), true));
+        assertThat(store.takenOverFrom).containsExactly(1);
+    }
+
+    @Test
+    void aNodeWithoutTheControllerRoleIgnoresItsNomination() {
+        start(Candidacy.NEVER);
+        deliver(heldBy(1), new StoreEvent.PreferredControllersObserved(Set.of(NODE), true));
+        assertThat(store.takenOverFrom).isEmpty();
+    }
+
+    @Test
     void anOrdinaryNodeDoesNotTakeOver() {
         start(Candidacy.ORDINARY);
         deliver(preferred(NODE), lostTo(1), heldBy(1));
@@ -191,6 +208,22 @@ class PreferredControllerTest extends LoopFixture {
         deliver(preferred(NODE), lostTo(1));
         pass(60_000);
         assertThat(store.takenOverFrom).isEmpty();
+    }
+
+    @Test
+    void aKafkaBrokerGetsAHeadStartOnlyWhileItIsNominated() {
+        start(Candidacy.ORDINARY);
+        connections(PeerWatch.ConnectionState.CONNECTED, 1, 2);
+        registered(1, 2);
+        StoreEvent vacant = new StoreEvent.ControllerObserved(false, OptionalInt.empty(), false);
+        int before = store.elections;
+        deliver(lostTo(1), new StoreEvent.PreferredControllersObserved(Set.of(2), true), vacant);
+        assertThat(store.elections).isEqualTo(before);
+        pass(BrokerReachability.HEAD_START_MS);
+        assertThat(store.elections).isEqualTo(before + 1);
+
+        deliver(lostTo(2), preferred(), vacant);
+        assertThat(store.elections).isEqualTo(before + 2);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.regent.common.HealthFinding;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -29,6 +30,8 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param warnings the same for faults that have affected no client lately
  * @param partitionWarnings warnings that name a partition. A client receives them among the other warnings
  * @param space the replicas whose disk is short of space
+ * @param controllerObstacles the codes of what keeps the node from taking over as the controller; absent from Kafka's
+ *     brokers and from Regent 1.0.0
  */
 public record HealthReport(
         boolean stalled,
@@ -36,7 +39,11 @@ public record HealthReport(
         List<HealthFinding> problems,
         List<HealthFinding> warnings,
         List<PartitionWarning> partitionWarnings,
-        ReplicaSpace space) {
+        ReplicaSpace space,
+        Optional<List<String>> controllerObstacles) {
+    /** One of the {@link #controllerObstacles}. The others are codes of {@code regent check}. */
+    public static final String NO_CONTROLLER_ROLE = "no-controller-role";
+
     private static final HealthFinding.Kind STALL =
             new HealthFinding.Kind("disk-stalled", "the disk of broker {} has stalled, and has not recovered yet");
     private static final HealthFinding.Kind OMITTED = new HealthFinding.Kind(
@@ -60,7 +67,7 @@ public record HealthReport(
     }
 
     public HealthReport(boolean stalled, List<HealthFinding> obstacles) {
-        this(stalled, obstacles, List.of(), List.of(), List.of(), ReplicaSpace.AMPLE);
+        this(stalled, obstacles, List.of(), List.of(), List.of(), ReplicaSpace.AMPLE, Optional.empty());
     }
 
     public static HealthReport ofStall(int brokerId) {
@@ -85,7 +92,8 @@ public record HealthReport(
                 Stream.concat(problems.stream(), moreProblems.stream()).toList(),
                 Stream.concat(warnings.stream(), moreWarnings.stream()).toList(),
                 partitionWarnings,
-                space);
+                space,
+                controllerObstacles);
     }
 
     /** Adds warnings that only a client with the right to describe the partition's topic receives. */
@@ -99,11 +107,16 @@ public record HealthReport(
                 problems,
                 warnings,
                 Stream.concat(partitionWarnings.stream(), more).toList(),
-                space);
+                space,
+                controllerObstacles);
     }
 
     public HealthReport withSpace(ReplicaSpace found) {
-        return new HealthReport(stalled, obstacles, problems, warnings, partitionWarnings, found);
+        return new HealthReport(stalled, obstacles, problems, warnings, partitionWarnings, found, controllerObstacles);
+    }
+
+    public HealthReport withControllerObstacles(Optional<List<String>> codes) {
+        return new HealthReport(stalled, obstacles, problems, warnings, partitionWarnings, space, codes);
     }
 
     /** Returns all findings. One that is both a problem and a warning appears once. */
@@ -156,7 +169,8 @@ public record HealthReport(
                 Stream.concat(warnings.stream().map(restricted), partitionWarningsOf(describable))
                         .toList(),
                 List.of(),
-                space.ofTopics(describable));
+                space.ofTopics(describable),
+                controllerObstacles);
     }
 
     private Stream<HealthFinding> partitionWarningsOf(Predicate<String> describable) {

@@ -33,6 +33,7 @@ final class HealthTags {
     private static final int TAG_OF_PROBLEMS = 20_002;
     private static final int TAG_OF_WARNINGS = 20_003;
     static final int TAG_OF_VALUES = 20_004;
+    private static final int TAG_OF_CONTROLLER_OBSTACLES = 20_005;
 
     private static final Type STRINGS = new ArrayOf(Type.STRING);
     private static final Schema FINDING = new Schema(
@@ -70,6 +71,11 @@ final class HealthTags {
                         asLines(TAG_OF_PROBLEMS, report.problems()),
                         asLines(TAG_OF_WARNINGS, report.warnings()),
                         new RawTaggedField(TAG_OF_VALUES, bytes.array())));
+        report.controllerObstacles()
+                .ifPresent(codes -> response.unknownTaggedFields()
+                        .add(new RawTaggedField(
+                                TAG_OF_CONTROLLER_OBSTACLES,
+                                String.join("\n", codes).getBytes(UTF_8))));
     }
 
     static HealthReport read(ApiVersionsResponseData response) {
@@ -85,7 +91,9 @@ final class HealthTags {
                 .collect(Collectors.toSet());
         return new HealthReport(stalled, decode(values, "obstacles"))
                 .with(decode(values, "problems"), decode(values, "warnings"))
-                .withSpace(new ReplicaSpace(values.getBoolean("all_short"), replicas));
+                .withSpace(new ReplicaSpace(values.getBoolean("all_short"), replicas))
+                .withControllerObstacles(field(response, TAG_OF_CONTROLLER_OBSTACLES)
+                        .map(codes -> new String(codes, UTF_8).lines().toList()));
     }
 
     private static Object[] encode(List<HealthFinding> findings) {

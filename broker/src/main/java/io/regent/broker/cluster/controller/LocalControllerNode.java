@@ -38,6 +38,7 @@ import io.regent.controller.zk.shared.StoredIncidents;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.Finding;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -244,6 +245,15 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     /** The brokers that this node suspects. */
     public Set<Integer> suspected() {
         return node.status().suspected();
+    }
+
+    /** The codes of the errors for which this node would not replace a working controller. */
+    public List<String> fitnessErrors() {
+        return node.status().findings().stream()
+                .filter(finding -> finding.level() == Finding.Level.ERROR)
+                .map(Finding::code)
+                .distinct()
+                .toList();
     }
 
     /** As {@link ZkStore#incompatibleNodes}. */

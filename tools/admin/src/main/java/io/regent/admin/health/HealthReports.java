@@ -75,10 +75,13 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
     public static HealthReport read(String address, ClientSettings settings, Duration timeout) throws IOException {
         try (BrokerProbe probe = BrokerProbe.connect(
                 Utils.getHost(address), Utils.getPort(address), settings, (int) timeout.toMillis())) {
-            ApiVersionsRequest request = HealthReport.request();
-            return HealthReport.in(
-                    ((ApiVersionsResponse) probe.send(request.apiKey(), request.version(), request)).data());
+            return read(probe);
         }
+    }
+
+    public static HealthReport read(BrokerProbe probe) throws IOException {
+        ApiVersionsRequest request = HealthReport.request();
+        return HealthReport.in(((ApiVersionsResponse) probe.send(request.apiKey(), request.version(), request)).data());
     }
 
     /** Waits for the reports, and returns a finding for each stalled broker. */

@@ -172,11 +172,13 @@ public final class IncidentText {
                 .with("omittedSteps", incident.omitted())
                 .with(
                         "steps",
-                        incident.steps().stream()
-                                .map(step -> Document.of("at", step.atMs())
-                                        .with("stage", JsonValues.word(step.stage()))
-                                        .with("node", step.node())
-                                        .with("text", text(step)))
-                                .toList());
+                        incident.steps().stream().map(IncidentText::document).toList());
+    }
+
+    public static Document document(Step step) {
+        return Document.of("at", step.atMs())
+                .with("stage", JsonValues.word(step.stage()))
+                .with("node", step.node())
+                .with("text", text(step));
     }
 }

@@ -20,10 +20,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -48,6 +50,9 @@ public final class BrokerQueries {
 
     /** A command can do without the disk space, so it waits less for that, and does not retry. */
     private static final Duration SPACE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The limit on connecting, and on each request, of {@link #once} and {@link #connect}. */
+    private static final int ONCE_TIMEOUT_MS = 5_000;
 
     private final ClientSettings settings;
     private final SortedMap<Integer, BrokerRegistration> brokers;
@@ -115,6 +120,23 @@ public final class BrokerQueries {
             return Integer.valueOf(
                     Iterables.getOnlyElement(result.configs()).value().strip());
         });
+    }
+
+    /** Starts the call on each broker, by id. It is not repeated, so a dead broker fails at once. */
+    public <T> Map<Integer, CompletableFuture<T>> once(ClusterClient.BrokerCall<T> call) {
+        return Maps.toMap(
+                brokers.keySet(),
+                id -> Background.start(() -> {
+                    try (BrokerProbe probe = connect(id)) {
+                        return call.on(probe);
+                    }
+                }));
+    }
+
+    /** Makes one attempt to connect. The caller closes the result. Any thread. */
+    public BrokerProbe connect(int id) throws IOException {
+        Endpoint at = requireEndpoint(brokers.get(id));
+        return BrokerProbe.connect(at.host(), at.port(), settings, ONCE_TIMEOUT_MS);
     }
 
     /** The address of each broker that has a listener for the settings. */

@@ -14,6 +14,7 @@ import io.regent.controller.core.leadership.MinIsr;
 import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.controller.port.SilenceReports;
 import io.regent.controller.port.StoreEvent;
+import io.regent.controller.zk.cache.BadZnodes;
 import io.regent.controller.zk.registry.SilenceReporter;
 import io.regent.controller.zk.shared.ClusterAcls;
 import io.regent.controller.zk.shared.ClusterZnodes;
@@ -38,6 +39,7 @@ import io.regent.zk.client.ZkSettings;
 import io.regent.zk.client.ZkUnreachableException;
 import io.regent.zk.client.ZooKeeperSession;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -178,6 +180,22 @@ public final class OperatedCluster implements AutoCloseable {
         }
     }
 
+    /** The registered nodes. Any thread. */
+    public ClusterReader.Members members() {
+        return await(ClusterReader.members(session, NO_NODE, new BadZnodes()));
+    }
+
+    /** Queries of these nodes, with the command's settings. Any thread. */
+    public BrokerQueries queries(List<BrokerRegistration> nodes) {
+        return new BrokerQueries(settings, new TreeMap<>(Maps.uniqueIndex(nodes, BrokerRegistration::id)));
+    }
+
+    /** Which nodes the witnesses report as silent. */
+    public SilenceReports silenceReports() {
+        return SilenceReporter.reports(
+                await(RetriedCall.call(session, handle -> handle.children(SilenceZnodes.PARENT))));
+    }
+
     /** As {@link #image(BrokerMarks)}, with the current marks. */
     public ClusterImage image() {
         return image(read().marks());
@@ -206,8 +224,7 @@ public final class OperatedCluster implements AutoCloseable {
      */
     public ClusterImage imageWithoutSilentBrokers(BrokerMarks marks) {
         ClusterImage image = image(marks);
-        SilenceReports reports = SilenceReporter.reports(
-                await(RetriedCall.call(session, handle -> handle.children(SilenceZnodes.PARENT))));
+        SilenceReports reports = silenceReports();
         ImageEditor editor = image.edit();
         image.brokers().keySet().stream()
                 .filter(id -> !reports.verdict(id, Set.of()).isEmpty())

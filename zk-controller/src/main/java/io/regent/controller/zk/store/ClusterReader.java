@@ -53,6 +53,11 @@ public final class ClusterReader {
 
     /** Reads the registered nodes and the controller. The future fails as that of {@link RetriedCall#call} does. */
     public CompletableFuture<Members> members() {
+        return members(session, nodeId, badZnodes);
+    }
+
+    /** As {@link #members()}, in any session. It writes nothing, and sets no watch. */
+    public static CompletableFuture<Members> members(ZkSession session, int nodeId, BadZnodes badZnodes) {
         ZnodeReader reader = new ZnodeReader(badZnodes);
         AdminZnodeReaders admin = new AdminZnodeReaders(reader, nodeId);
         return RetriedCall.call(session, handle -> {

@@ -144,7 +144,7 @@ final class ControllerWatches {
                 session,
                 List.of(),
                 handle -> handle.children(RegentNodeZnodes.PREFERRED),
-                names -> listener.accept(new StoreEvent.PreferredControllersObserved(RegentNodeZnodes.ids(names)))));
+                this::preferredRead));
         added(new WatchedZnode<>(
                 SilenceZnodes.PARENT,
                 AddWatchMode.PERSISTENT,
@@ -334,6 +334,12 @@ final class ControllerWatches {
 
     IncompatibleBrokers incompatible() {
         return incompatible;
+    }
+
+    private void preferredRead(List<String> names) {
+        Set<Integer> nominees = RegentNodeZnodes.nominees(names);
+        listener.accept(new StoreEvent.PreferredControllersObserved(
+                nominees.isEmpty() ? RegentNodeZnodes.ids(names) : nominees, !nominees.isEmpty()));
     }
 
     private void controllerOnlyNodesRead(List<BrokerRegistration> controllers) {

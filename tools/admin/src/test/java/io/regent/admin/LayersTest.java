@@ -15,6 +15,7 @@ class LayersTest {
                         "io.regent.admin.common",
                         "io.regent.admin.output",
                         "io.regent.admin.disk",
+                        "io.regent.admin.dump",
                         "io.regent.admin.connect",
                         "io.regent.admin.reading",
                         "io.regent.admin.check",

@@ -8,6 +8,7 @@ import io.regent.cli.common.CommandProvider;
 import io.regent.cli.completion.CompletionCommand;
 import io.regent.cli.config.ConfigCommand;
 import io.regent.cli.controller.ControllerCommand;
+import io.regent.cli.dump.DumpCommand;
 import io.regent.cli.feature.FeatureCommand;
 import io.regent.cli.group.GroupCommand;
 import io.regent.cli.health.HealthCommand;
@@ -54,6 +55,7 @@ final class RegentCommand implements Callable<Integer> {
             Map.entry("config", ConfigCommand::new),
             Map.entry("transaction", TransactionCommand::new),
             Map.entry("health", HealthCommand::new),
+            Map.entry("dump", DumpCommand::new),
             Map.entry("controller", ControllerCommand::new),
             Map.entry("container", ContainerCommand::new));
 
@@ -93,6 +95,7 @@ final class RegentCommand implements Callable<Integer> {
                 new ReplicasCommand(),
                 new MaintenanceCommand(),
                 new IncidentsCommand(providers),
+                new DumpCommand(),
                 new BackupCommand(),
                 new MigrateCommand()));
         providers.forEach(provider -> all.addAll(provider.commands()));

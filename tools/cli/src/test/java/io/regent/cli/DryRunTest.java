@@ -78,6 +78,7 @@ class DryRunTest {
             "backup create",
             "backup check",
             "backup logs",
+            "dump",
             "migrate check",
             "migrate verify",
             "completion",

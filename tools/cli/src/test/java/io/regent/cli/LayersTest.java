@@ -29,6 +29,7 @@ class LayersTest {
                         "io.regent.cli.records",
                         "io.regent.cli.migrate",
                         "io.regent.cli.backup",
+                        "io.regent.cli.dump",
                         "io.regent.cli.replicas",
                         "io.regent.cli.maintenance",
                         "io.regent.cli.incidents",

@@ -18,7 +18,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
 
 /** Reads a producer snapshot of any size. Kafka's reader needs ten times the file's size in the heap. Stateless. */
-final class SnapshotReader {
+public final class SnapshotReader {
     private static final int SMALL_FILE_BYTES = 32 * 1024;
     private static final short VERSION = 1;
 
@@ -34,7 +34,7 @@ final class SnapshotReader {
      *
      * @throws CorruptSnapshotException before the first producer is passed
      */
-    static void read(File file, Consumer<ProducerStateEntry> consumer) throws IOException {
+    public static void read(File file, Consumer<ProducerStateEntry> consumer) throws IOException {
         long bytes = file.length();
         if (bytes <= SMALL_FILE_BYTES) {
             ProducerStateManager.readSnapshot(file).forEach(consumer);

@@ -1,0 +1,99 @@
+package io.regent.admin.dump;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.regent.admin.common.Units;
+import io.regent.admin.output.Document;
+import io.regent.admin.output.JsonValues;
+import io.regent.common.Printable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Prints each item of a dump as one line of text or JSON, and counts the problems. It keeps no item. One thread. */
+public final class DumpOutput {
+    /** Ends a dump whose output cannot be written, as when {@code head} has left the pipe. */
+    static final class Closed extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Checking the output flushes it, so it is not checked after each line. */
+    private static final int LINES_PER_CHECK = 256;
+
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    private final PrintWriter out;
+    private final boolean json;
+    private long lines;
+    private long problems;
+
+    public DumpOutput(PrintWriter out, boolean json) {
+        this.out = out;
+        this.json = json;
+    }
+
+    void item(String type, Document fields) {
+        print(
+                type,
+                fields,
+                () -> fields.entrySet().stream()
+                        .map(field -> field.getKey() + "=" + text(field.getValue()))
+                        .collect(Collectors.joining(" ", type + " ", "")));
+    }
+
+    /** Reports something that is unusual, but no damage. */
+    void note(Path file, String message) {
+        print("note", Document.of("file", file).with("message", message), () -> "note " + file + ": " + message);
+    }
+
+    void problem(Path file, String message) {
+        problems++;
+        print("problem", Document.of("file", file).with("message", message), () -> "PROBLEM " + file + ": " + message);
+    }
+
+    /** Prints the verdict, and returns whether all files are sound. */
+    boolean finish() {
+        boolean isSound = problems == 0;
+        print(
+                "result",
+                Document.of("sound", isSound).with("problems", problems),
+                () -> isSound
+                        ? "Sound: no problem was found."
+                        : "Not sound: " + Units.count(problems, "problem")
+                                + ". See the lines that begin with PROBLEM.");
+        return isSound;
+    }
+
+    private void print(String type, Document fields, Supplier<String> text) {
+        out.print(json ? compact(Document.of("type", type).with(fields)) : Printable.of(text.get()));
+        out.print('\n');
+        if (++lines % LINES_PER_CHECK == 0 && out.checkError()) {
+            throw new Closed();
+        }
+    }
+
+    /** Strings are quoted, so that a record's content cannot pass for another field. */
+    private String text(Object value) {
+        return switch (value) {
+            case Number number -> number.toString();
+            case Boolean flag -> flag.toString();
+            case Enum<?> constant -> constant.name().toLowerCase(Locale.ROOT);
+            case null, default -> compact(value);
+        };
+    }
+
+    private String compact(Object value) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator generator = FACTORY.createGenerator(text).setHighestNonEscapedChar(json ? '~' : 0)) {
+            JsonValues.write(generator, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
+    }
+}

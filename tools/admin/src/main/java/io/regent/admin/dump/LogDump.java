@@ -1,0 +1,239 @@
+package io.regent.admin.dump;
+
+import com.google.common.collect.Comparators;
+import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.Units;
+import io.regent.admin.disk.DurableFiles;
+import io.regent.admin.disk.LogFiles;
+import io.regent.admin.output.Document;
+import io.regent.broker.log.LogDirNames;
+import io.regent.broker.log.SnapshotReader;
+import io.regent.common.Printable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
+import org.apache.kafka.storage.internals.log.EpochEntry;
+import org.apache.kafka.storage.internals.log.ProducerStateEntry;
+
+/** Dumps a partition's directory, or one file in it. Used once, by one thread. */
+public final class LogDump {
+    private static final String EPOCHS = "leader-epoch-checkpoint";
+    private static final String METADATA = "partition.metadata";
+
+    /** The two text files are read whole. This size holds half a million epochs. */
+    private static final int MAX_TEXT_BYTES = 16 << 20;
+
+    private interface Reading {
+        void run() throws IOException;
+    }
+
+    private final Path log;
+    private final DumpOptions options;
+    private final DumpOutput out;
+    private final List<Path> segments;
+    private final Decoder decoder;
+    private final boolean isInUse;
+
+    private LogDump(Path log, DumpOptions options, DumpOutput out) throws IOException {
+        this.log = log;
+        this.options = options;
+        this.out = out;
+        segments = segmentsIn(log);
+        Path real = log.toRealPath();
+        decoder = options.decoder().orElse(Decoder.of(real));
+        // Trying the lock would tell a running broker from a crashed one, but could make a broker's start fail.
+        isInUse = Files.exists(real.resolveSibling(".lock"))
+                && !Files.exists(real.resolveSibling(CleanShutdownFileHandler.CLEAN_SHUTDOWN_FILE_NAME));
+    }
+
+    /**
+     * Returns whether everything was read and is sound.
+     *
+     * @throws CommandFailure if a path does not exist, or is a directory without logs
+     */
+    public static boolean run(List<Path> paths, DumpOptions options, DumpOutput out) {
+        List<Path> targets =
+                paths.stream().flatMap(path -> expand(path).stream()).toList();
+        try {
+            targets.forEach(target -> dump(target, options, out));
+            return out.finish();
+        } catch (DumpOutput.Closed e) {
+            return false;
+        }
+    }
+
+    /** Replaces a directory of log.dirs with the directories of its partitions. */
+    private static List<Path> expand(Path path) {
+        try {
+            if (!Files.isDirectory(path.toRealPath()) || isLog(path)) {
+                return List.of(path);
+            }
+            List<Path> logs =
+                    DurableFiles.list(path).stream().filter(LogDump::isLog).toList();
+            if (logs.isEmpty() && !Files.exists(path.resolve("meta.properties"))) {
+                throw new CommandFailure(
+                        path
+                                + " holds no log; name a partition's directory such as orders-0, a file in it, or a directory of log.dirs");
+            }
+            return logs;
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read " + path + ": " + reason(e), e);
+        }
+    }
+
+    /** A directory that cannot be listed counts as a log, so that it is reported. */
+    private static boolean isLog(Path path) {
+        if (!Files.isDirectory(path) || LogDirNames.isIgnored(path.toFile()) || path.endsWith("lost+found")) {
+            return false;
+        }
+        try {
+            return Files.exists(path.resolve(METADATA)) || !segmentsIn(path).isEmpty();
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    private static List<Path> segmentsIn(Path log) throws IOException {
+        return LogFiles.segments(log).stream()
+                .filter(file -> name(file).matches("\\d{20}\\.log"))
+                .toList();
+    }
+
+    private static void dump(Path target, DumpOptions options, DumpOutput out) {
+        try {
+            if (Files.isDirectory(target)) {
+                new LogDump(target, options, out).dumpDirectory();
+            } else {
+                LogDump dump = new LogDump(target.toAbsolutePath().getParent(), options, out);
+                dump.read(target, () -> dump.dumpFile(target));
+            }
+        } catch (IOException e) {
+            out.problem(target, "It cannot be read: " + reason(e));
+        }
+    }
+
+    private void dumpDirectory() throws IOException {
+        out.item(
+                "log",
+                Document.of("directory", log).with("segments", segments.size()).with("inUse", isInUse));
+        SegmentDump dump = new SegmentDump(options, decoder, out);
+        segments.forEach(file -> read(file, () -> dump.dump(segment(file))));
+        for (Path file : DurableFiles.list(log)) {
+            if (name(file).endsWith(".snapshot")) {
+                read(file, () -> dumpSnapshot(file, producer -> {}));
+            } else if (file.endsWith(EPOCHS) || file.endsWith(METADATA)) {
+                read(file, () -> dumpFile(file));
+            } else if (name(file).endsWith(".index") && Files.notExists(Segment.sibling(file, ".log"))) {
+                out.note(file, "Its segment is missing.");
+            }
+        }
+        dump.summarize(log);
+    }
+
+    private void dumpFile(Path file) throws IOException {
+        if (file.endsWith(EPOCHS) || file.endsWith(METADATA)) {
+            dumpText(file);
+            return;
+        }
+        switch (name(file).replaceFirst("\\.(deleted|cleaned|swap)$", "").replaceFirst(".*\\.", ".")) {
+            case ".log" -> {
+                SegmentDump dump = new SegmentDump(options, decoder, out);
+                dump.dump(segment(file));
+                dump.summarize(file);
+            }
+            case ".index" -> dumpIndex(file, IndexFile.Kind.OFFSET);
+            case ".timeindex" -> dumpIndex(file, IndexFile.Kind.TIME);
+            case ".txnindex" -> dumpIndex(file, IndexFile.Kind.TRANSACTION);
+            case ".snapshot" -> dumpSnapshot(file, producer -> out.item("producer", Producers.describe(producer)));
+            default ->
+                throw new IOException("it is no .log, .index, .timeindex, .txnindex or .snapshot file, and neither "
+                        + EPOCHS + " nor " + METADATA);
+        }
+    }
+
+    private void dumpIndex(Path file, IndexFile.Kind kind) throws IOException {
+        Segment segment = segment(Segment.sibling(file, ".log"));
+        if (segment.baseOffset().isEmpty()) {
+            throw new IOException("its name must be the base offset of its segment, in 20 digits");
+        }
+        try (IndexFile index = new IndexFile(segment, kind)) {
+            for (var entry = index.take(); entry.isPresent(); entry = index.take()) {
+                if (options.prints(entry.get().offset(), entry.get().offset())) {
+                    out.item(kind.suffix.substring(1), entry.get().fields());
+                }
+            }
+        }
+        read(segment.file(), () -> new SegmentDump(DumpOptions.SUMMARY, decoder, out).dump(segment));
+    }
+
+    private void dumpSnapshot(Path file, Consumer<ProducerStateEntry> producers) throws IOException {
+        long bytes = Files.size(file);
+        out.item("snapshot", Document.of("file", file).with("bytes", bytes));
+        // A running broker creates the file before it writes it.
+        if (bytes > 0 || !isInUse) {
+            SnapshotReader.read(file.toFile(), producers);
+        }
+    }
+
+    private void dumpText(Path file) throws IOException {
+        if (Files.size(file) > MAX_TEXT_BYTES) {
+            throw new IOException("it has " + Units.bytes(Files.size(file)) + ", far more than a broker writes");
+        }
+        if (file.endsWith(METADATA)) {
+            out.item("topic", Document.of("topicId", LogFiles.topicId(log)));
+            return;
+        }
+        List<EpochEntry> epochs = LogFiles.epochs(log);
+        epochs.forEach(entry ->
+                out.item("epoch", Document.of("leaderEpoch", entry.epoch).with("startOffset", entry.startOffset)));
+        if (!Comparators.isInStrictOrder(epochs, Comparator.comparingInt(entry -> entry.epoch))
+                || !Comparators.isInOrder(epochs, Comparator.comparingLong(entry -> entry.startOffset))) {
+            out.problem(file, "Its epochs and their offsets do not ascend.");
+        }
+    }
+
+    private Segment segment(Path file) {
+        return new Segment(file, segments.isEmpty() || name(file).compareTo(name(segments.getLast())) >= 0, isInUse);
+    }
+
+    /** A file that cannot be read is reported, and does not end the dump. */
+    private void read(Path file, Reading reading) {
+        try {
+            // Opening a named pipe would wait forever.
+            if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
+                throw new IOException("it is not a regular file");
+            }
+            reading.run();
+        } catch (IOException | KafkaException | IllegalArgumentException e) {
+            if (isInUse && (e instanceof NoSuchFileException || e instanceof EOFException)) {
+                out.note(file, "The broker has deleted or truncated it during the dump.");
+            } else {
+                out.problem(file, "It cannot be read: " + reason(e));
+            }
+        }
+    }
+
+    private static String reason(Exception e) {
+        return switch (e) {
+            case NoSuchFileException missing -> "no such file or directory";
+            case AccessDeniedException denied ->
+                "permission denied for " + denied.getFile() + "; run this command as the broker's user";
+            // The message may quote a whole line of a damaged file.
+            default -> Printable.forLog(Objects.requireNonNullElse(e.getMessage(), e.toString()));
+        };
+    }
+
+    private static String name(Path file) {
+        return file.getFileName().toString();
+    }
+}

@@ -61,6 +61,13 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
+    <!-- ZooKeeper's shell parses its commands with it, but ZooKeeper does not bring it. -->
+    <dependency>
+      <groupId>commons-cli</groupId>
+      <artifactId>commons-cli</artifactId>
+      <version>1.9.0</version>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Regent uses no Scala. Plug-ins such as Open Policy Agent's expect these libraries from their broker. -->
     <dependency>
       <groupId>com.fasterxml.jackson.module</groupId>

@@ -22,6 +22,7 @@ import io.regent.cli.replicas.ReplicasCommand;
 import io.regent.cli.topic.TopicCommand;
 import io.regent.cli.transaction.TransactionCommand;
 import io.regent.cli.user.UserCommand;
+import io.regent.cli.znodes.ZnodesCommand;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +97,7 @@ final class RegentCommand implements Callable<Integer> {
                 new MaintenanceCommand(),
                 new IncidentsCommand(providers),
                 new DumpCommand(),
+                ZnodesCommand.commandLine(),
                 new BackupCommand(),
                 new MigrateCommand()));
         providers.forEach(provider -> all.addAll(provider.commands()));

@@ -1,9 +1,11 @@
 package io.regent.cli;
 
+import io.regent.admin.common.CommandFailure;
 import io.regent.container.Probes;
 import io.regent.local.node.ZooKeeperConfig;
 import io.regent.local.node.ZooKeeperNode;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +19,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code regent zookeeper}: a ZooKeeper server in the foreground, alone or in the ensemble that its file names. */
-@Command(name = "zookeeper", description = "Run a ZooKeeper server in the foreground, until Ctrl-C or SIGTERM.")
+@Command(
+        name = "zookeeper",
+        description = {
+            "Run a ZooKeeper server in the foreground, until Ctrl-C or SIGTERM.",
+            "For ZooKeeper's shell and ACLs, see \"regent znodes\"."
+        })
 final class ZooKeeperCommand implements Runnable {
     @Parameters(
             arity = "0..1",
@@ -56,6 +63,9 @@ final class ZooKeeperCommand implements Runnable {
     }
 
     private ZooKeeperConfig load() {
+        if (file != null && file.toString().matches("shell|secure|unsecure") && !Files.exists(file)) {
+            throw new CommandFailure("there is no file " + file + "; did you mean regent znodes " + file + "?");
+        }
         ZooKeeperConfig config = ZooKeeperConfig.of(ServerFile.locate(file, "zookeeper.properties"), overrides);
         config.parse();
         return config;

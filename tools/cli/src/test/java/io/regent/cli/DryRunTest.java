@@ -85,13 +85,15 @@ class DryRunTest {
             "help");
 
     /**
-     * Servers, the cache of classes, the translator of Kafka's options, and the consumer, which changes a group by
-     * being its member.
+     * Servers, the cache of classes, the translator of Kafka's options, ZooKeeper's shell, and the consumer, which
+     * changes a group by being its member.
      */
-    private static final Set<String> WITHOUT_PREVIEW = Set.of("zookeeper", "broker", "prepare", "container", "consume");
+    private static final Set<String> WITHOUT_PREVIEW =
+            Set.of("zookeeper", "broker", "prepare", "container", "znodes shell", "consume");
 
-    /** They need TLS or a hanging transaction, so ConfigCommandsTest and TransactionCommandsTest try their dry runs. */
-    private static final Set<String> WITH_OWN_CLUSTER = Set.of("config renew-certificate", "transaction abort");
+    /** They need TLS, a hanging transaction or a login to ZooKeeper, so their own tests try their dry runs. */
+    private static final Set<String> WITH_OWN_CLUSTER =
+            Set.of("config renew-certificate", "transaction abort", "znodes secure", "znodes unsecure");
 
     /** A call of each other command that would change something. A tilde stands for a directory. */
     private static final List<String> CHANGES = """

@@ -28,6 +28,7 @@ class LayersTest {
                         "io.regent.cli.health",
                         "io.regent.cli.records",
                         "io.regent.cli.migrate",
+                        "io.regent.cli.znodes",
                         "io.regent.cli.backup",
                         "io.regent.cli.dump",
                         "io.regent.cli.replicas",

@@ -2,10 +2,18 @@ package io.regent.controller.zk.shared;
 
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.client.ZkUnreachableException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.Perms;
@@ -13,6 +21,16 @@ import org.apache.zookeeper.data.ACL;
 
 /** Reads and sets the ACLs of znodes, over a short session of its own. Its methods block; any thread. */
 record AclSession(CuratorFramework curator, ZkSettings settings) {
+
+    /** ZooKeeper has no batches for ACLs, but it syncs concurrent writes to its disk together. */
+    private static final int CONCURRENT_CALLS = 32;
+
+    /** Limits the tasks that wait for a thread. */
+    private static final int ZNODES_PER_BATCH = 1_000;
+
+    interface Visitor {
+        void visit(String path) throws Exception;
+    }
 
     /** @throws ZkUnreachableException if ZooKeeper refuses, or does not respond in time */
     static <T> T call(ZkSettings settings, ShortSession.Work<AclSession, T> work) {
@@ -26,12 +44,16 @@ record AclSession(CuratorFramework curator, ZkSettings settings) {
     /** Whether anyone may change the znode; empty if it does not exist. */
     Optional<Boolean> isOpen(String path) throws Exception {
         try {
-            return Optional.of(aclOf(path).stream().anyMatch(AclSession::letsAnyoneWrite));
+            return Optional.of(isOpen(aclOf(path)));
         } catch (KeeperException.NoAuthException e) {
             return Optional.of(false);
         } catch (KeeperException.NoNodeException e) {
             return Optional.empty();
         }
+    }
+
+    static boolean isOpen(Set<ACL> acl) {
+        return acl.stream().anyMatch(AclSession::letsAnyoneWrite);
     }
 
     private static boolean letsAnyoneWrite(ACL acl) {
@@ -43,11 +65,63 @@ record AclSession(CuratorFramework curator, ZkSettings settings) {
         curator.setACL().withACL(settings.security().acls(path)).forPath(path);
     }
 
+    /** Changes nothing: ZooKeeper checks the permission first, and then rejects the version, which no ACL reaches. */
+    boolean maySetAcl(String path) throws Exception {
+        try {
+            curator.setACL()
+                    .withVersion(Integer.MAX_VALUE)
+                    .withACL(settings.security().acls(path))
+                    .forPath(path);
+            return true;
+        } catch (KeeperException.BadVersionException e) {
+            return true;
+        } catch (KeeperException.NoAuthException e) {
+            return false;
+        }
+    }
+
+    /** One identity is enough: brokers with the same SASL user often have a certificate each. */
+    boolean sharesIdentity(String registration, Set<ACL> secure) throws Exception {
+        try {
+            return aclOf(registration).stream().anyMatch(acl -> acl.getPerms() == Perms.ALL && secure.contains(acl));
+        } catch (KeeperException.NoNodeException | KeeperException.NoAuthException e) {
+            return false;
+        }
+    }
+
+    /** Visits each znode below the root before it lists its children. The visitor runs on many threads. */
+    void visitBelow(String root, Visitor visitor) throws Exception {
+        try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_CALLS)) {
+            Deque<String> remaining = new ArrayDeque<>(readableChildren(root));
+            while (!remaining.isEmpty()) {
+                List<Callable<List<String>>> batch = new ArrayList<>();
+                while (!remaining.isEmpty() && batch.size() < ZNODES_PER_BATCH) {
+                    String path = remaining.removeLast();
+                    batch.add(() -> {
+                        visitor.visit(path);
+                        return readableChildren(path);
+                    });
+                }
+                for (Future<List<String>> children : threads.invokeAll(batch)) {
+                    remaining.addAll(children.get());
+                }
+            }
+        }
+    }
+
+    List<String> readableChildren(String path) throws Exception {
+        try {
+            return children(path);
+        } catch (KeeperException.NoAuthException ofAnotherIdentity) {
+            return List.of();
+        }
+    }
+
     /** The paths of the children; none if the znode does not exist. */
     List<String> children(String path) throws Exception {
         try {
             return curator.getChildren().forPath(path).stream()
-                    .map(name -> path + "/" + name)
+                    .map(name -> ZKPaths.makePath(path, name))
                     .toList();
         } catch (KeeperException.NoNodeException e) {
             return List.of();

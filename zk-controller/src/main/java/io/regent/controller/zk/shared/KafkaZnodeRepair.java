@@ -7,23 +7,16 @@ import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.TopicZnode;
 import io.regent.zk.client.ZkSecurity;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.apache.curator.utils.ZKPaths;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.data.ACL;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +36,7 @@ final class KafkaZnodeRepair {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaZnodeRepair.class);
 
     /** Other znodes beside these may belong to other applications. */
-    private static final List<String> ROOTS = List.of(
+    static final List<String> ROOTS = List.of(
             "/admin",
             "/brokers",
             "/cluster",
@@ -61,15 +54,8 @@ final class KafkaZnodeRepair {
             "/log_dir_event_notification",
             "/migration");
 
-    /** ZooKeeper has no batches for ACLs, but it syncs concurrent writes to its disk together. */
-    private static final int CONCURRENT_CALLS = 32;
-
-    /** Limits the tasks that wait for a thread. */
-    private static final int ZNODES_PER_BATCH = 1_000;
-
     private static final String REMEDY =
-            "When all brokers run with ACLs and the same login, restart a Regent broker, or run"
-                    + " Kafka's zookeeper-security-migration.sh --zookeeper.acl=secure";
+            "When all brokers run with ACLs and the same login, restart a Regent broker, or run: regent znodes secure";
 
     private final AclSession session;
     private final OptionalInt brokerId;
@@ -107,23 +93,23 @@ final class KafkaZnodeRepair {
     private void repairAll(List<String> open) throws Exception {
         for (String root : open) {
             LOG.info("Restricting writes to {} and all below it to the brokers' ZooKeeper login", root);
-            repairBelow(root);
+            session.visitBelow(root, this::repair);
             repair(root);
         }
         // A credential that anyone can replace is worth a search at each start.
-        repairBelow(ConfigZnode.EntityType.USERS.parent());
+        session.visitBelow(ConfigZnode.EntityType.USERS.parent(), this::repair);
         if (!session.settings().chroot().isEmpty()) {
             repair("/");
         } else if (session.isOpen("/").orElse(false)) {
             LOG.warn(
-                    "Anyone who reaches ZooKeeper can delete /controller, since / is open. Other applications may use /, so set its ACL in ZooKeeper's shell");
+                    "Anyone who reaches ZooKeeper can delete /controller, since / is open. Other applications may use /, so this node leaves it open. To protect it, run: regent znodes secure");
         }
     }
 
     private List<String> openRoots() throws Exception {
         List<String> open = new ArrayList<>();
         // A tool may have protected /config before brokers that set no ACLs created its children.
-        for (String root : Iterables.concat(readableChildren(ConfigZnode.ROOT), ROOTS)) {
+        for (String root : Iterables.concat(session.readableChildren(ConfigZnode.ROOT), ROOTS)) {
             if (session.isOpen(root).orElse(false)) {
                 open.add(root);
             }
@@ -136,10 +122,10 @@ final class KafkaZnodeRepair {
         if (brokerId.isEmpty()) {
             return Optional.of("it is a controller-only node");
         }
-        SortedSet<Integer> unproven = hasOpenRoots ? brokersWithReplicas() : new TreeSet<>();
+        SortedSet<Integer> unproven = hasOpenRoots ? brokersWithReplicas(session) : new TreeSet<>();
         for (String registration : session.children(BrokerZnode.PARENT)) {
             int id = BrokerZnode.brokerId(ZKPaths.getNodeFromPath(registration));
-            if (sharesIdentity(registration, secure)) {
+            if (session.sharesIdentity(registration, secure)) {
                 unproven.remove(id);
             } else {
                 unproven.add(id);
@@ -151,17 +137,7 @@ final class KafkaZnodeRepair {
                 : Optional.of("the brokers " + unproven + " are stopped, set no ACLs, or have another login");
     }
 
-    /** One identity is enough: brokers with the same SASL user often have a certificate each. */
-    private boolean sharesIdentity(String registration, Set<ACL> secure) throws Exception {
-        try {
-            return session.aclOf(registration).stream()
-                    .anyMatch(acl -> acl.getPerms() == Perms.ALL && secure.contains(acl));
-        } catch (KeeperException.NoNodeException | KeeperException.NoAuthException e) {
-            return false;
-        }
-    }
-
-    private SortedSet<Integer> brokersWithReplicas() throws Exception {
+    static SortedSet<Integer> brokersWithReplicas(AclSession session) throws Exception {
         SortedSet<Integer> brokers = new TreeSet<>();
         for (String topic : session.children(TopicZnode.PARENT)) {
             try {
@@ -175,33 +151,6 @@ final class KafkaZnodeRepair {
             }
         }
         return brokers;
-    }
-
-    private void repairBelow(String root) throws Exception {
-        try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_CALLS)) {
-            Deque<String> remaining = new ArrayDeque<>(readableChildren(root));
-            while (!remaining.isEmpty()) {
-                List<Callable<List<String>>> batch = new ArrayList<>();
-                while (!remaining.isEmpty() && batch.size() < ZNODES_PER_BATCH) {
-                    String path = remaining.removeLast();
-                    batch.add(() -> {
-                        repair(path);
-                        return readableChildren(path);
-                    });
-                }
-                for (Future<List<String>> children : threads.invokeAll(batch)) {
-                    remaining.addAll(children.get());
-                }
-            }
-        }
-    }
-
-    private List<String> readableChildren(String path) throws Exception {
-        try {
-            return session.children(path);
-        } catch (KeeperException.NoAuthException ofAnotherIdentity) {
-            return List.of();
-        }
     }
 
     /** An ACL that is not open stays, since an operator may have added other identities to it. */

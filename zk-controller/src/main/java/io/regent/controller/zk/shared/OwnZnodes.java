@@ -26,7 +26,7 @@ public final class OwnZnodes {
 
     private final AclSession session;
 
-    private OwnZnodes(AclSession session) {
+    OwnZnodes(AclSession session) {
         this.session = session;
     }
 
@@ -80,7 +80,7 @@ public final class OwnZnodes {
     }
 
     /** Anybody may have written them. Each running node writes its own again. */
-    private void deleteReports() throws Exception {
+    void deleteReports() throws Exception {
         for (String path : session.children(SilenceZnodes.PARENT)) {
             session.curator().delete().quietly().deletingChildrenIfNeeded().forPath(path);
         }

@@ -29,6 +29,7 @@ class LayersTest {
                         "io.regent.admin.silences",
                         "io.regent.admin.acls",
                         "io.regent.admin.quotas",
+                        "io.regent.admin.logdirs",
                         "io.regent.admin.maintenance",
                         "io.regent.admin.controller",
                         "io.regent.admin.backup",

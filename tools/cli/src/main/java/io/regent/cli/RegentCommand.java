@@ -8,6 +8,7 @@ import io.regent.cli.common.CommandProvider;
 import io.regent.cli.completion.CompletionCommand;
 import io.regent.cli.config.ConfigCommand;
 import io.regent.cli.controller.ControllerCommand;
+import io.regent.cli.disks.DisksCommand;
 import io.regent.cli.dump.DumpCommand;
 import io.regent.cli.feature.FeatureCommand;
 import io.regent.cli.group.GroupCommand;
@@ -53,6 +54,7 @@ final class RegentCommand implements Callable<Integer> {
             Map.entry("acl", AclCommand::new),
             Map.entry("quota", QuotaCommand::new),
             Map.entry("feature", FeatureCommand::new),
+            Map.entry("disks", DisksCommand::new),
             Map.entry("config", ConfigCommand::new),
             Map.entry("transaction", TransactionCommand::new),
             Map.entry("health", HealthCommand::new),
@@ -94,6 +96,7 @@ final class RegentCommand implements Callable<Integer> {
                 new TransactionCommand(),
                 new FeatureCommand(),
                 new ReplicasCommand(),
+                new DisksCommand(),
                 new MaintenanceCommand(),
                 new IncidentsCommand(providers),
                 new DumpCommand(),

@@ -69,6 +69,7 @@ class DryRunTest {
             "transaction describe",
             "health",
             "feature list",
+            "disks list",
             "replicas plan",
             "replicas status",
             "incidents show",
@@ -91,9 +92,15 @@ class DryRunTest {
     private static final Set<String> WITHOUT_PREVIEW =
             Set.of("zookeeper", "broker", "prepare", "container", "znodes shell", "consume");
 
-    /** They need TLS, a hanging transaction or a login to ZooKeeper, so their own tests try their dry runs. */
-    private static final Set<String> WITH_OWN_CLUSTER =
-            Set.of("config renew-certificate", "transaction abort", "znodes secure", "znodes unsecure");
+    /** They need a special cluster, such as one with TLS or several disks, so their own tests try their dry runs. */
+    private static final Set<String> WITH_OWN_CLUSTER = Set.of(
+            "config renew-certificate",
+            "transaction abort",
+            "znodes secure",
+            "znodes unsecure",
+            "disks move",
+            "disks balance",
+            "disks cancel");
 
     /** A call of each other command that would change something. A tilde stands for a directory. */
     private static final List<String> CHANGES = """

@@ -190,6 +190,7 @@ class LauncherScriptTest {
                 "quota",
                 "health",
                 "feature",
+                "disks",
                 "config",
                 "transaction"
             })

@@ -25,6 +25,7 @@ class LayersTest {
                         "io.regent.cli.acl",
                         "io.regent.cli.quota",
                         "io.regent.cli.feature",
+                        "io.regent.cli.disks",
                         "io.regent.cli.health",
                         "io.regent.cli.records",
                         "io.regent.cli.migrate",

@@ -31,7 +31,11 @@ public final class DiskSpace {
     public record Reading(long freeBytes, long totalBytes, long reserveBytes, SpaceLevel level) {
         /** From here on the operator is told to free space, so deletions must take effect at once. */
         public boolean isNearReserve() {
-            return freeBytes < 2.5 * reserveBytes || level != SpaceLevel.AMPLE;
+            return bytesUntilNearReserve() < 0 || level != SpaceLevel.AMPLE;
+        }
+
+        public long bytesUntilNearReserve() {
+            return freeBytes - (long) (2.5 * reserveBytes);
         }
 
         /** Only whole segments free space, so a single one must not take much of a small disk. */
@@ -68,6 +72,11 @@ public final class DiskSpace {
         this.freeSpace = new FreeSpace(dir);
     }
 
+    /** The default reserve of a disk of this size. */
+    public static long automaticReserveBytes(long totalBytes) {
+        return Math.min(totalBytes / 10, MAX_AUTOMATIC_BYTES);
+    }
+
     public FreeSpace freeSpace() {
         return freeSpace;
     }
@@ -97,7 +106,7 @@ public final class DiskSpace {
         }
         long total = dir.getTotalSpace();
         // A directory that is gone, or whose file system reports no size, has no reserve.
-        long reserve = setting == AUTOMATIC || total == 0 ? Math.min(total / 10, MAX_AUTOMATIC_BYTES) : setting;
+        long reserve = setting == AUTOMATIC || total == 0 ? automaticReserveBytes(total) : setting;
         long free = freeSpace.read(SpaceLevel.floorBytes(reserve));
         if (free < SpaceLevel.floorBytes(reserve) && ballast.release()) {
             free = dir.getUsableSpace();

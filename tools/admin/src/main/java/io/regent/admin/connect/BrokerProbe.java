@@ -136,6 +136,11 @@ public final class BrokerProbe implements CoordinatorClient.Connection, AutoClos
         return versions().apiVersion(request.id) != null;
     }
 
+    /** Whether the broker serves this version of a request, or a newer one. */
+    public boolean serves(ApiKeys request, short version) throws IOException {
+        return serves(request) && versions().apiVersion(request.id).maxVersion() >= version;
+    }
+
     private ApiVersionsResponse versions() throws IOException {
         if (versions == null) {
             versions = (ApiVersionsResponse) send(

@@ -23,6 +23,12 @@ public final class DiskReserve {
     /** How often the owner should call {@link #check}. Appends cause their own readings, so this can be rare. */
     public static final long CHECK_MS = 3_000;
 
+    /** A disk with less than this share free can cause a warning, however far its reserve is. */
+    private static final double LOW_SHARE = 0.15;
+
+    /** A move is suggested only if more than this share of a directory's bytes is in logs that fit elsewhere. */
+    private static final double MOVABLE_SHARE = 0.1;
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
     private static final HealthFinding.Kind NEAR = new HealthFinding.Kind(
             "disk-near-reserve",
@@ -84,6 +90,12 @@ public final class DiskReserve {
                             now.freeBytes() >> 20);
                 }
             } else if (reported.add(dir.path())) {
+                // An idle directory on the same file system has an older reading, and would seem to have room.
+                directories.live().stream()
+                        .map(LogDirectory::space)
+                        .filter(other -> other.last().totalBytes() == now.totalBytes()
+                                && !other.last().isNearReserve())
+                        .forEach(DiskSpace::measure);
                 LOG.warn(
                         "Log directory {} has {} MB of free disk space, and has reached its reserve of {} MB (regent.log.disk.reserve.bytes)."
                                 + " Its producers get NOT_ENOUGH_REPLICAS until space is free or another broker leads. To free space, {}",
@@ -105,7 +117,8 @@ public final class DiskReserve {
             DiskSpace.Reading now = dir.space().last();
             // A large disk that is mostly filled by something else, as on a laptop, is no reason to warn.
             if (now.isNearReserve()
-                    || (now.freeBytes() < 0.15 * now.totalBytes() && now.freeBytes() < bytesIn(dir, log -> true))) {
+                    || (now.freeBytes() < LOW_SHARE * now.totalBytes()
+                            && now.freeBytes() < bytesIn(dir, log -> true))) {
                 HealthFinding.Kind kind = now.level().reaches(SpaceLevel.SHORT) ? SHORT : NEAR;
                 findings.add(kind.of(broker, now.freeBytes() >> 20, now.reserveBytes() >> 20, remedy(dir)));
             }
@@ -113,8 +126,30 @@ public final class DiskReserve {
         return findings.stream().distinct().toList();
     }
 
-    /** A topic that is only compacted ignores its retention, and its oldest records may be live. */
     private String remedy(LogDirectory dir) {
+        return (canMoveLogsFrom(dir)
+                        ? "move replicas to another of the broker's disks with \"regent disks balance\", "
+                        : "")
+                + remedyInPlace(dir);
+    }
+
+    /**
+     * Whether another disk can take logs without causing a warning itself, which rules out the directories on the same
+     * file system. No move begins while a directory is offline.
+     */
+    private boolean canMoveLogsFrom(LogDirectory dir) {
+        long roomBytes = directories.live().stream()
+                .map(other -> other.space().last())
+                .mapToLong(now ->
+                        Math.min(now.bytesUntilNearReserve(), now.freeBytes() - (long) (LOW_SHARE * now.totalBytes())))
+                .max()
+                .orElse(0);
+        return directories.live().size() == manager.settings().logDirs().size()
+                && bytesIn(dir, log -> log.sizeInBytes() <= roomBytes) > MOVABLE_SHARE * bytesIn(dir, log -> true);
+    }
+
+    /** A topic that is only compacted ignores its retention, and its oldest records may be live. */
+    private String remedyInPlace(LogDirectory dir) {
         return bytesIn(dir, log -> !log.config().delete) > bytesIn(dir, log -> log.config().delete)
                 ? "lower min.cleanable.dirty.ratio or min.compaction.lag.ms of its compacted topics, or enlarge the disk"
                 : "lower a topic's retention, run \"regent topic trim\" or \"regent topic delete\", or enlarge the disk";

@@ -47,7 +47,8 @@ class SmallDisksTest {
     void unmount() throws Exception {
         if (logs != null) {
             try {
-                assertThat(logs.manager.liveLogDirs()).hasSize(1);
+                assertThat(logs.manager.liveLogDirs())
+                        .hasSameSizeAs(logs.manager.settings().logDirs());
                 logs.crash();
             } finally {
                 run("umount", "--lazy", "a");
@@ -140,6 +141,25 @@ class SmallDisksTest {
         assertThat(log.space().is(SpaceLevel.SHORT)).isEqualTo(staysShort);
         assertThat(keys(log)).filteredOn(key -> key.startsWith("key-")).hasSize(120);
         assertThat(logs.manager.cleaner().cleanDue()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a/other/logs,100m,true", "a/other/logs,20m,false", "a/same,100m,false"})
+    void theWarningSuggestsAMoveOnlyIfAnotherDiskHasRoom(String second, String size, boolean suggests)
+            throws Exception {
+        start(5 * MB, "size=20m", "tmpfs");
+        write(log(0), "key", VALUE);
+        logs.close();
+        assertThat(run("mkdir", "a/other") && run("mount", "-t", "tmpfs", "-o", "size=" + size, "image", "a/other"))
+                .isTrue();
+        logs.brokerConfig.put("log.dirs", logs.dir("a/logs") + "," + logs.dir(second));
+        logs.start();
+        logs.manager.reserve().keep(5 * MB);
+
+        fillToTheReserve(log(0));
+
+        assertThat(warnings()).contains("refuses producers");
+        assertThat(warnings().contains("regent disks balance")).as(warnings()).isEqualTo(suggests);
     }
 
     private PartitionLog compactedLog(int segmentBytes) throws Exception {

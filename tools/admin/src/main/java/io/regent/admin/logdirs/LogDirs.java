@@ -1,0 +1,90 @@
+package io.regent.admin.logdirs;
+
+import io.regent.admin.common.CommandFailure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The log directories of one broker. Immutable.
+ *
+ * @param all by path; empty for a controller-only node
+ */
+public record LogDirs(int broker, List<LogDir> all) {
+    /** @throws CommandFailure if the broker has no such directory */
+    public LogDir named(String path) {
+        List<String> paths = all.stream().map(LogDir::path).toList();
+        int index = paths.indexOf(path.replaceFirst("(?<=.)/+$", ""));
+        if (index < 0) {
+            throw new CommandFailure(
+                    "broker " + broker + " has no log directory '" + path + "'; it has " + String.join(", ", paths));
+        }
+        return all.get(index);
+    }
+
+    /** Returns empty if no online directory holds a replica of the partition. */
+    public Optional<Move> move(TopicPartition partition, String to) {
+        return all.stream()
+                .filter(dir -> dir.replicas().containsKey(partition))
+                .findFirst()
+                .map(dir -> new Move(partition, dir.path(), to, dir.replicas().get(partition)));
+    }
+
+    /** The directory to which a replica is moving. */
+    public Optional<LogDir> destinationOf(TopicPartition partition) {
+        return all.stream().filter(dir -> dir.copies().containsKey(partition)).findFirst();
+    }
+
+    public List<Move> running() {
+        return all.stream()
+                .flatMap(dir ->
+                        dir.copies().keySet().stream().flatMap(partition -> move(partition, dir.path()).stream()))
+                .toList();
+    }
+
+    /** Whether the replica is in the move's destination, and is not moving elsewhere. */
+    public boolean isComplete(Move move) {
+        return named(move.to()).replicas().containsKey(move.partition())
+                && destinationOf(move.partition()).isEmpty();
+    }
+
+    /** Whether the move's replica is moving to a different directory. */
+    public boolean cancelsAnother(Move move) {
+        return destinationOf(move.partition())
+                .filter(dir -> !dir.path().equals(move.to()))
+                .isPresent();
+    }
+
+    /** What the broker has yet to copy for this move. */
+    long remainingBytes(Move move) {
+        long copiedBytes = named(move.to()).copies().getOrDefault(move.partition(), 0L);
+        return move.stays() ? 0 : Math.max(0, move.bytes() - copiedBytes);
+    }
+
+    /** The online directories, grouped by file system. */
+    public List<List<LogDir>> disks() {
+        List<List<LogDir>> disks = new ArrayList<>();
+        all.stream()
+                .filter(LogDir::isOnline)
+                .forEach(dir -> disks.stream()
+                        .filter(disk -> disk.getFirst().sharesDiskWith(dir))
+                        .findFirst()
+                        .ifPresentOrElse(disk -> disk.add(dir), () -> disks.add(new ArrayList<>(List.of(dir)))));
+        return disks;
+    }
+
+    /** Sentences about what limits the meaning of the reported space. */
+    public List<String> warnings() {
+        if (all.stream().anyMatch(dir -> dir.isOnline() && dir.volume().isEmpty())) {
+            return List.of("Broker " + broker
+                    + " reports no free space, which needs Kafka 3.3 or newer. Check with df that a move fits.");
+        }
+        return disks().stream()
+                .filter(disk -> disk.size() > 1)
+                .map(disk -> disk.stream().map(LogDir::path).collect(Collectors.joining(" and ")) + " of broker "
+                        + broker + " count as one disk, because they report the same size and free space.")
+                .toList();
+    }
+}

@@ -1,0 +1,35 @@
+package io.regent.cli.disks;
+
+import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.logdirs.DiskPlanner;
+import io.regent.admin.logdirs.LogDirs;
+import io.regent.admin.logdirs.Move;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code regent disks balance}. */
+@Command(
+        name = "balance",
+        description = {"Move as many replicas as even out the disks of a broker.", DiskChange.HELP})
+final class DisksBalanceCommand extends DiskChange {
+    @Option(names = "--no-wait", description = "Return when the moves have started.")
+    private boolean returnsAtOnce;
+
+    @Override
+    List<Move> plan(ClusterClient cluster, LogDirs dirs) {
+        return DiskPlanner.balance(dirs);
+    }
+
+    @Override
+    String nothingToDo(LogDirs dirs) {
+        return dirs.disks().size() == 1
+                ? "Broker " + dirs.broker() + " has one disk, so no move would free space."
+                : "No move that fits would make the disks of broker " + dirs.broker() + " more even.";
+    }
+
+    @Override
+    boolean waits() {
+        return !returnsAtOnce;
+    }
+}

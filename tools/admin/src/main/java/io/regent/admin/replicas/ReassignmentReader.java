@@ -54,7 +54,7 @@ public final class ReassignmentReader {
             throw proposed.logDirectory()
                     .get()
                     .failure(
-                            "a plan cannot choose log directories; write \"any\", or use kafka-reassign-partitions.sh");
+                            "a plan cannot choose log directories; write \"any\", and use \"regent disks move\" afterwards");
         }
         return proposed;
     }

@@ -134,10 +134,19 @@ public final class LogDump {
             } else if (file.endsWith(EPOCHS) || file.endsWith(METADATA)) {
                 read(file, () -> dumpFile(file));
             } else if (name(file).endsWith(".index") && Files.notExists(Segment.sibling(file, ".log"))) {
-                out.note(file, "Its segment is missing.");
+                reportMissingSegment(file);
             }
         }
         dump.summarize(log);
+    }
+
+    /** Retention and compaction remove older segments, but never the last one. */
+    private void reportMissingSegment(Path index) {
+        if (!isInUse && segment(Segment.sibling(index, ".log")).isLast()) {
+            out.problem(index, "Its segment is missing, so the end of the log is lost.");
+        } else {
+            out.note(index, "Its segment is missing.");
+        }
     }
 
     private void dumpFile(Path file) throws IOException {

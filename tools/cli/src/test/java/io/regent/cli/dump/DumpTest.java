@@ -171,6 +171,18 @@ class DumpTest {
     }
 
     @Test
+    void aMissingSegmentIsDamageOnlyAtTheEndOfALogThatIsNotInUse() throws IOException {
+        Files.delete(log.resolve(FIRST + ".log"));
+        dump(log).exitsWith(0);
+
+        Files.delete(log.resolve(LAST + ".log"));
+        assertThat(dump(log).exitsWith(1).out()).contains("the end of the log is lost");
+
+        Files.createFile(disk.resolve(".lock"));
+        dump(log).exitsWith(0);
+    }
+
+    @Test
     void aTailThatTheIndexKnowsIsNotHalfWritten() throws IOException {
         Files.createFile(disk.resolve(".lock"));
         resize(LAST + ".log", -3);

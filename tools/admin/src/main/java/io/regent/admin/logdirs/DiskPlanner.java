@@ -4,8 +4,6 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.topics.Selection;
 import io.regent.broker.log.DiskSpace;
 import io.regent.metadata.BrokerDisks.Volume;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +18,9 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Chooses and checks moves between the disks of one broker. Pure functions.
  *
- * <p>A disk's <i>fill</i> is the share that its logs take of the space available to logs, which is their size plus the
- * free space. Disks of equal fill run out together as their logs grow, whatever their sizes and their other files. All
- * moves run at once, so none may count on the space that another one frees.
+ * <p>A directory's <i>fill</i> is the share that its logs take of its disk's size. Free space only limits a
+ * destination, because a source keeps its old files for a while, and a second plan would take them for a reason to move
+ * more. All moves run at once, so none may count on the space that another one frees.
  */
 public final class DiskPlanner {
     /** Two fills that differ by less than this share of the higher one are even. More precision is not worth a copy. */
@@ -42,13 +40,20 @@ public final class DiskPlanner {
      */
     public static List<Move> balance(LogDirs dirs) {
         requireOnline(dirs);
-        List<Move> moves = new ArrayList<>(dirs.running());
-        List<Disk> disks = disksAfter(dirs, moves);
-        for (Optional<Move> next = next(dirs, disks); next.isPresent(); next = next(dirs, disks)) {
-            moves.add(next.get());
-            disks.forEach(disk -> disk.apply(moves.getLast(), dirs));
+        Map<TopicPartition, Move> moves = new TreeMap<>(Selection.BY_NAME);
+        List<Directory> all = directories(dirs);
+        for (Move move : dirs.running()) {
+            moves.put(move.partition(), move);
+            all.forEach(dir -> dir.applyRunning(move, dirs.remainingBytes(move)));
         }
-        return moves;
+        // A later step may redirect an earlier one, which leaves nothing for a second plan to improve.
+        for (Optional<Move> next = next(all); next.isPresent(); next = next(all)) {
+            Move step = next.get();
+            Move move = dirs.move(step.partition(), step.to()).orElseThrow();
+            moves.put(move.partition(), move);
+            all.forEach(dir -> dir.applyPlanned(step, move.from()));
+        }
+        return moves.values().stream().filter(move -> !move.stays()).toList();
     }
 
     /** @throws CommandFailure if a directory is offline, since brokers then refuse to begin any copy */
@@ -65,27 +70,29 @@ public final class DiskPlanner {
     public static long missingBytes(LogDirs dirs, List<Move> moves) {
         Map<TopicPartition, Move> all = new TreeMap<>(Selection.BY_NAME);
         Stream.concat(dirs.running().stream(), moves.stream()).forEach(move -> all.put(move.partition(), move));
-        return disksAfter(dirs, all.values()).stream()
-                .filter(disk -> moves.stream().anyMatch(move -> !move.stays() && disk.paths.contains(move.to())))
-                .mapToLong(disk -> Math.max(0, -disk.roomBytes))
+        List<Directory> after = directories(dirs);
+        all.values().forEach(move -> after.forEach(dir -> dir.applyRunning(move, dirs.remainingBytes(move))));
+        return after.stream()
+                .filter(dir -> moves.stream().anyMatch(move -> !move.stays() && dir.path.equals(move.to())))
+                .mapToLong(dir -> Math.max(0, -dir.roomBytes))
                 .sum();
     }
 
-    private static List<Disk> disksAfter(LogDirs dirs, Collection<Move> moves) {
-        List<Disk> disks = dirs.disks().stream().map(Disk::new).toList();
-        moves.forEach(move -> disks.forEach(disk -> disk.apply(move, dirs)));
-        return disks;
+    private static List<Directory> directories(LogDirs dirs) {
+        return dirs.disks().stream()
+                .flatMap(disk -> disk.stream().map(dir -> new Directory(dir, disk)))
+                .toList();
     }
 
     /** Prefers the fullest source and the emptiest destination. */
-    private static Optional<Move> next(LogDirs dirs, List<Disk> disks) {
-        List<Disk> byFill =
-                disks.stream().sorted(Comparator.comparingDouble(Disk::fill)).toList();
-        for (Disk from : byFill.reversed()) {
-            for (Disk to : byFill) {
+    private static Optional<Move> next(List<Directory> all) {
+        List<Directory> byFill =
+                all.stream().sorted(Comparator.comparingDouble(Directory::fill)).toList();
+        for (Directory from : byFill.reversed()) {
+            for (Directory to : byFill) {
                 Optional<Replica> replica = best(from, to);
                 if (replica.isPresent()) {
-                    return dirs.move(replica.get().partition(), to.paths.getFirst());
+                    return replica.map(found -> new Move(found.partition(), from.path, to.path, found.bytes()));
                 }
             }
         }
@@ -93,8 +100,9 @@ public final class DiskPlanner {
     }
 
     /** Finds the replica that evens out two disks best, and leaves the destination emptier than the source was. */
-    private static Optional<Replica> best(Disk from, Disk to) {
-        long maxBytes = Math.min(to.roomBytes, (long) (((1 - TOLERANCE) * from.fill() - to.fill()) * to.capacityBytes));
+    private static Optional<Replica> best(Directory from, Directory to) {
+        long maxBytes = Math.min(
+                to.acceptedBytes(from), (long) (((1 - TOLERANCE) * from.fill() - to.fill()) * to.capacityBytes));
         long idealBytes = (long) ((from.fill() - to.fill()) / (1.0 / from.capacityBytes + 1.0 / to.capacityBytes));
         // An empty name sorts before all replicas of its size.
         Replica bound = new Replica(new TopicPartition("", 0), Math.min(idealBytes, maxBytes) + 1);
@@ -105,24 +113,27 @@ public final class DiskPlanner {
                 .min(Comparator.comparingLong(replica -> Math.abs(replica.bytes() - idealBytes)));
     }
 
-    /** A file system, as it will be after the moves that have been applied to it. */
-    private static final class Disk {
-        private final List<String> paths;
+    /** A log directory, as it will be after the moves that have been applied to it. */
+    private static final class Directory {
+        private final String path;
+        private final List<String> pathsOnDisk;
         private final NavigableSet<Replica> movable = new TreeSet<>(BY_SIZE);
         private final long capacityBytes;
+        private final long spaceForLogsBytes;
         private long logBytes;
         private long roomBytes;
 
-        Disk(List<LogDir> dirs) {
-            paths = dirs.stream().map(LogDir::path).toList();
-            dirs.forEach(
-                    dir -> dir.replicas().forEach((partition, bytes) -> movable.add(new Replica(partition, bytes))));
-            logBytes = dirs.stream().mapToLong(LogDir::bytes).sum();
+        Directory(LogDir dir, List<LogDir> disk) {
+            path = dir.path();
+            pathsOnDisk = disk.stream().map(LogDir::path).toList();
+            dir.replicas().forEach((partition, bytes) -> movable.add(new Replica(partition, bytes)));
+            logBytes = dir.bytes();
             // Disks of unknown size count as equal and unlimited.
-            Optional<Volume> volume = dirs.getFirst().volume();
-            capacityBytes = volume.map(known -> Math.max(1, logBytes + known.usableBytes()))
-                    .orElse(Long.MAX_VALUE);
-            roomBytes = volume.map(Disk::roomBytes).orElse(Long.MAX_VALUE);
+            Optional<Volume> volume = dir.volume();
+            capacityBytes = volume.map(Volume::totalBytes).orElse(Long.MAX_VALUE);
+            spaceForLogsBytes =
+                    volume.map(known -> logBytes + known.usableBytes()).orElse(Long.MAX_VALUE);
+            roomBytes = volume.map(Directory::roomBytes).orElse(Long.MAX_VALUE);
         }
 
         /** Regent's brokers pause a copy at 1.5 times their reserve. */
@@ -136,14 +147,35 @@ public final class DiskPlanner {
             return (double) logBytes / capacityBytes;
         }
 
-        void apply(Move move, LogDirs dirs) {
-            if (paths.contains(move.from()) && !move.stays()) {
+        /**
+         * Other files may take most of a disk, so logs get more than half of the rest only from a source that is
+         * fuller.
+         */
+        long acceptedBytes(Directory source) {
+            return Math.min(roomBytes, (long) (Math.max(0.5, source.fill()) * spaceForLogsBytes) - logBytes);
+        }
+
+        void applyRunning(Move move, long remainingBytes) {
+            if (path.equals(move.from()) && !move.stays()) {
                 movable.remove(new Replica(move.partition(), move.bytes()));
                 logBytes -= move.bytes();
             }
-            if (paths.contains(move.to())) {
-                logBytes += dirs.remainingBytes(move);
-                roomBytes -= dirs.remainingBytes(move);
+            if (path.equals(move.to())) {
+                logBytes += remainingBytes;
+            }
+            if (pathsOnDisk.contains(move.to())) {
+                roomBytes -= remainingBytes;
+            }
+        }
+
+        /** @param origin the directory that holds the replica before any step */
+        void applyPlanned(Move step, String origin) {
+            applyRunning(step, step.bytes());
+            if (path.equals(step.to())) {
+                movable.add(new Replica(step.partition(), step.bytes()));
+            }
+            if (pathsOnDisk.contains(step.from()) && !step.from().equals(origin)) {
+                roomBytes += step.bytes();
             }
         }
     }

@@ -64,7 +64,7 @@ public record LogDirs(int broker, List<LogDir> all) {
     }
 
     /** The online directories, grouped by file system. */
-    public List<List<LogDir>> disks() {
+    List<List<LogDir>> disks() {
         List<List<LogDir>> disks = new ArrayList<>();
         all.stream()
                 .filter(LogDir::isOnline)
@@ -83,8 +83,10 @@ public record LogDirs(int broker, List<LogDir> all) {
         }
         return disks().stream()
                 .filter(disk -> disk.size() > 1)
-                .map(disk -> disk.stream().map(LogDir::path).collect(Collectors.joining(" and ")) + " of broker "
-                        + broker + " count as one disk, because they report the same size and free space.")
+                .map(
+                        disk -> disk.stream().map(LogDir::path).collect(Collectors.joining(" and ")) + " of broker "
+                                + broker
+                                + " report the same size and free space. If they share a disk, a move between them frees no space.")
                 .toList();
     }
 }

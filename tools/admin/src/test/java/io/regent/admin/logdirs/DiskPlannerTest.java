@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -45,8 +46,30 @@ class DiskPlannerTest {
     void nothingMovesWithoutAGain() {
         assertThat(balance(dir("a", 100, 49, 50, 1), dir("b", 100, 51, 49))).isEmpty();
         assertThat(balance(dir("a", 100, 40, 60), dir("b", 101, 101))).isEmpty();
-        assertThat(balance(dir("a", 100, 60, 20, 20), dir("same-disk", 100, 60)))
-                .isEmpty();
+    }
+
+    @Test
+    void directoriesOfOneDiskGetEqualBytes() {
+        assertThat(balance(dir("a", 100, 60, 20, 20), dir("b", 100, 60))).containsExactly("20 to b");
+    }
+
+    @Test
+    void oldFilesThatAwaitDeletionCauseNoSecondMove() {
+        assertThat(balance(dir("a", 100, 10, 35, 5, 5), dir("b", 100, 55, 45))).isEmpty();
+    }
+
+    @Test
+    void aPlanLeavesNothingForASecondOne() {
+        var random = new Random(1);
+        for (int round = 0; round < 300; round++) {
+            LogDir[] dirs = {dir("a", 0, 0, random.longs(9, 1, 99).toArray()), dir("b", 0, 0), dir("c", 0, 0)};
+            var broker = new LogDirs(1, List.of(dirs));
+            for (Move move : DiskPlanner.balance(broker)) {
+                broker.named(move.from()).replicas().remove(move.partition());
+                broker.named(move.to()).replicas().put(move.partition(), move.bytes());
+            }
+            assertThat(balance(dirs)).isEmpty();
+        }
     }
 
     @Test
@@ -58,7 +81,7 @@ class DiskPlannerTest {
     @Test
     void disksOfUnknownSizeGetEqualBytes() {
         assertThat(balance(dir("a", 0, 0, 30, 30, 30), dir("b", 0, 0), dir("c", 0, 0)))
-                .containsExactly("30 to b", "30 to c");
+                .containsExactlyInAnyOrder("30 to b", "30 to c");
     }
 
     @Test

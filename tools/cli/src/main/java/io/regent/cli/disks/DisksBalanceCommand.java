@@ -23,9 +23,10 @@ final class DisksBalanceCommand extends DiskChange {
 
     @Override
     String nothingToDo(LogDirs dirs) {
-        return dirs.disks().size() == 1
-                ? "Broker " + dirs.broker() + " has one disk, so no move would free space."
-                : "No move that fits would make the disks of broker " + dirs.broker() + " more even.";
+        return dirs.all().size() == 1
+                ? "Broker " + dirs.broker() + " has only one log directory."
+                : "No move that fits would make the log directories of broker " + dirs.broker()
+                        + " more even. To choose replicas yourself, use \"regent disks move\".";
     }
 
     @Override

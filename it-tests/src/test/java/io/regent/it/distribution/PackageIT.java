@@ -177,7 +177,7 @@ class PackageIT {
                 .singleElement()
                 .matches(ProcessHandle::destroy);
         runWithCache(before, cache, "prepare", "--if-missing");
-        assertThat(cache).isDirectoryContaining(ARCHIVE);
+        assertThat(cache).isDirectoryContaining(ARCHIVE).isDirectoryContaining(ARCHIVE + "-commands");
 
         Path moved = Files.move(before.home(), own.resolve("after"));
 

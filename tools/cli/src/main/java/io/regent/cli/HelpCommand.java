@@ -24,6 +24,7 @@ final class HelpCommand implements Runnable {
         for (String name : names) {
             CommandLine subcommand = command.getSubcommands().get(name);
             if (subcommand == null) {
+                RegentCommand.addMissing(spec.root());
                 throw new CommandFailure(Mistakes.unknownCommand(command.getCommandSpec(), name));
             }
             command = subcommand;

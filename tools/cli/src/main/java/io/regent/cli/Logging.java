@@ -20,8 +20,8 @@ final class Logging {
     /** The JIT warm-up runs a server's code, logging included. */
     private static final Set<String> SERVERS = Set.of("zookeeper", "broker", "warm-up");
 
-    /** These are run often and briefly, and do not start Logback only to have it print nothing. */
-    private static final Set<String> CLIENTS = Set.of("topic", "produce", "consume", "group", "user", "health");
+    /** These may run a broker or set levels later. No other command starts Logback only to have it print nothing. */
+    private static final Set<String> HOSTS = Set.of("container", "drill", "compare");
 
     private Logging() {}
 
@@ -31,13 +31,15 @@ final class Logging {
         if (!isConfiguredByUser && Files.exists(file)) {
             System.setProperty(CONFIGURATION, file.toString());
         }
-        boolean server = arguments.length > 0 && SERVERS.contains(arguments[0]);
+        String command = arguments.length == 0 ? "" : arguments[0];
+        boolean server = SERVERS.contains(command);
         String level = level(server, System.getenv(LEVEL_VARIABLE));
         setDefault(LEVEL, level);
         // At INFO the libraries print their whole environment and configuration.
         setDefault(LIBRARIES_LEVEL, server && level.equals(SERVER_LEVEL) ? "WARN" : level);
-        if (arguments.length > 0
-                && CLIENTS.contains(arguments[0])
+        if (!server
+                && !HOSTS.contains(command)
+                && !command.startsWith("@")
                 && !isConfiguredByUser
                 && System.getProperty(LEVEL).equals("OFF")) {
             setDefault("slf4j.provider", NOP_FallbackServiceProvider.class.getName());

@@ -68,7 +68,7 @@ public final class Main {
     public static int run(String[] arguments, PrintWriter out, PrintWriter err) {
         int exitCode = isBrokerWithFileOnly(arguments)
                 ? runBroker(arguments[1], out, err)
-                : commandLine(RegentCommand.subcommands(arguments))
+                : commandLine(RegentCommand.subcommands(List.of(arguments)))
                         .setOut(out)
                         .setErr(err)
                         .execute(arguments);
@@ -78,8 +78,8 @@ public final class Main {
     }
 
     /**
-     * Detects {@code regent broker FILE}, which runs without the parser. The JVM cannot archive picocli's classes, and
-     * loading them would take a fifth of a broker's start.
+     * Detects {@code regent broker FILE}, which runs without the parser. A broker's archive cannot hold picocli's
+     * classes, and loading them would take a fifth of a broker's start.
      */
     private static boolean isBrokerWithFileOnly(String[] arguments) {
         return arguments.length == 2 && arguments[0].equals("broker") && new File(arguments[1]).isFile();
@@ -100,7 +100,7 @@ public final class Main {
         return commandLine(RegentCommand.subcommands());
     }
 
-    private static CommandLine commandLine(List<Object> subcommands) {
+    private static CommandLine commandLine(List<CommandLine> subcommands) {
         CommandLine regent = new CommandLine(new RegentCommand());
         subcommands.forEach(regent::addSubcommand);
         addHelp(regent);
@@ -134,6 +134,9 @@ public final class Main {
     /** Reports unknown words before running the command, because picocli ignores them when --help is given. */
     private static int execute(ParseResult parsed) {
         for (CommandLine command : parsed.asCommandLineList()) {
+            if (!command.getUnmatchedArguments().isEmpty()) {
+                RegentCommand.addMissing(parsed.commandSpec());
+            }
             Mistakes.unknownWord(command)
                     .ifPresent(mistake ->
                             command.getErr().println(command.getCommandSpec().qualifiedName() + ": " + mistake));
@@ -155,6 +158,7 @@ public final class Main {
 
     private static int misused(ParameterException e) {
         CommandLine command = Mistakes.culprit(e);
+        RegentCommand.addMissing(command.getCommandSpec().root());
         String name = command.getCommandSpec().qualifiedName();
         command.getErr().println(name + ": " + Mistakes.describe(e) + " (see " + name + " --help)");
         return FAILURE;

@@ -4,7 +4,6 @@ import io.regent.cli.acl.AclCommand;
 import io.regent.cli.backup.BackupCommand;
 import io.regent.cli.check.CheckCommand;
 import io.regent.cli.cluster.ClusterCommand;
-import io.regent.cli.common.CommandProvider;
 import io.regent.cli.completion.CompletionCommand;
 import io.regent.cli.config.ConfigCommand;
 import io.regent.cli.controller.ControllerCommand;
@@ -27,9 +26,9 @@ import io.regent.cli.znodes.ZnodesCommand;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -42,25 +41,38 @@ import picocli.CommandLine.Spec;
         description = "A Kafka-compatible broker cluster with a ZooKeeper-elected controller.",
         versionProvider = RegentCommand.Version.class)
 final class RegentCommand implements Callable<Integer> {
-    /** The commands whose start-up time matters. */
-    private static final Map<String, Supplier<Object>> LOADED_ALONE = Map.ofEntries(
-            Map.entry("zookeeper", ZooKeeperCommand::new),
-            Map.entry("broker", BrokerCommand::new),
-            Map.entry("topic", TopicCommand::new),
-            Map.entry("produce", ProduceCommand::new),
-            Map.entry("consume", ConsumeCommand::new),
-            Map.entry("group", GroupCommand::new),
-            Map.entry("user", UserCommand::new),
-            Map.entry("acl", AclCommand::new),
-            Map.entry("quota", QuotaCommand::new),
-            Map.entry("feature", FeatureCommand::new),
-            Map.entry("disks", DisksCommand::new),
-            Map.entry("config", ConfigCommand::new),
-            Map.entry("transaction", TransactionCommand::new),
-            Map.entry("health", HealthCommand::new),
-            Map.entry("dump", DumpCommand::new),
-            Map.entry("controller", ControllerCommand::new),
-            Map.entry("container", ContainerCommand::new));
+    /** In the order of the help. The lab's commands follow, and then {@link #LAST}. */
+    private static final List<Class<?>> FIRST = List.of(
+            ZooKeeperCommand.class,
+            BrokerCommand.class,
+            CheckCommand.class,
+            ClusterCommand.class,
+            ControllerCommand.class,
+            TopicCommand.class,
+            ProduceCommand.class,
+            ConsumeCommand.class,
+            GroupCommand.class,
+            UserCommand.class,
+            AclCommand.class,
+            QuotaCommand.class,
+            HealthCommand.class,
+            ConfigCommand.class,
+            TransactionCommand.class,
+            FeatureCommand.class,
+            ReplicasCommand.class,
+            DisksCommand.class,
+            MaintenanceCommand.class,
+            IncidentsCommand.class,
+            DumpCommand.class,
+            ZnodesCommand.class,
+            BackupCommand.class,
+            MigrateCommand.class);
+
+    private static final List<Class<?>> LAST =
+            List.of(ContainerCommand.class, PrepareCommand.class, CompletionCommand.class, HelpCommand.class);
+
+    /** These arguments need no more of a command than its line in the help. */
+    private static final Set<String> OVERVIEW = Set.of("", "--help", "-h", "help", "--version");
 
     @Spec
     private CommandSpec spec;
@@ -74,47 +86,69 @@ final class RegentCommand implements Callable<Integer> {
     }
 
     /** All commands, in the order of the help. */
-    static List<Object> subcommands() {
-        List<CommandProvider> providers = LabJar.providers();
-        CommandLine cluster = new CommandLine(new ClusterCommand());
-        providers.forEach(provider -> provider.clusterCommands().forEach(cluster::addSubcommand));
-        List<Object> all = new ArrayList<>(List.of(
-                new ZooKeeperCommand(),
-                new BrokerCommand(),
-                new CheckCommand(),
-                cluster,
-                new ControllerCommand(),
-                new TopicCommand(),
-                new ProduceCommand(),
-                new ConsumeCommand(),
-                new GroupCommand(),
-                new UserCommand(),
-                new AclCommand(),
-                new QuotaCommand(),
-                new HealthCommand(),
-                new ConfigCommand(),
-                new TransactionCommand(),
-                new FeatureCommand(),
-                new ReplicasCommand(),
-                new DisksCommand(),
-                new MaintenanceCommand(),
-                new IncidentsCommand(providers),
-                new DumpCommand(),
-                ZnodesCommand.commandLine(),
-                new BackupCommand(),
-                new MigrateCommand()));
-        providers.forEach(provider -> all.addAll(provider.commands()));
-        all.addAll(List.of(new ContainerCommand(), new PrepareCommand(), new CompletionCommand(), new HelpCommand()));
-        return all;
+    static List<CommandLine> subcommands() {
+        return types().map(RegentCommand::load).toList();
     }
 
     /**
-     * The commands that these arguments can refer to. A server or client command is loaded alone, because picocli reads
-     * each command by reflection, which would delay the start.
+     * The commands that these arguments need. Picocli reads each command by reflection, and reading all takes longer
+     * than most commands run.
      */
-    static List<Object> subcommands(String[] words) {
-        Supplier<Object> alone = words.length == 0 ? null : LOADED_ALONE.get(words[0]);
-        return alone == null ? subcommands() : List.of(alone.get());
+    static List<CommandLine> subcommands(List<String> words) {
+        if (OVERVIEW.contains(String.join(" ", words))) {
+            return types().map(type -> type == HelpCommand.class ? load(type) : summary(type))
+                    .toList();
+        }
+        boolean isHelp = words.getFirst().equals("help");
+        String name = words.get(isHelp ? 1 : 0);
+        // These two describe or run other commands. A file of arguments may name any subcommand.
+        if (name.equals("completion")
+                || (name.equals("cluster")
+                        && words.stream().anyMatch(word -> word.equals("migrate") || word.startsWith("@")))) {
+            return subcommands();
+        }
+        return Stream.concat(FIRST.stream(), LAST.stream())
+                .filter(type -> type != HelpCommand.class && nameOf(type).equals(name))
+                .findFirst()
+                .map(type -> isHelp ? List.of(load(type), load(HelpCommand.class)) : List.of(load(type)))
+                .orElseGet(RegentCommand::subcommands);
+    }
+
+    /** Adds the commands that were not loaded, so that the hint for a mistake can name them. */
+    static void addMissing(CommandSpec regent) {
+        types().filter(type -> !regent.subcommands().containsKey(nameOf(type)))
+                .forEach(type -> regent.commandLine().addSubcommand(load(type)));
+    }
+
+    private static Stream<Class<?>> types() {
+        List<Class<?>> all = new ArrayList<>(FIRST);
+        LabJar.providers().forEach(provider -> all.addAll(provider.commands()));
+        all.addAll(LAST);
+        return all.stream();
+    }
+
+    private static String nameOf(Class<?> type) {
+        return type.getAnnotation(Command.class).name();
+    }
+
+    private static CommandLine load(Class<?> type) {
+        if (type == ZnodesCommand.class) {
+            return ZnodesCommand.commandLine();
+        }
+        CommandLine command =
+                new CommandLine(type == IncidentsCommand.class ? new IncidentsCommand(LabJar.providers()) : type);
+        if (type == ClusterCommand.class) {
+            LabJar.providers().forEach(provider -> provider.clusterCommands().forEach(command::addSubcommand));
+        }
+        return command;
+    }
+
+    /** A command without its options and subcommands. */
+    private static CommandLine summary(Class<?> type) {
+        Command command = type.getAnnotation(Command.class);
+        CommandSpec summary = CommandSpec.create().name(command.name()).aliases(command.aliases());
+        summary.usageMessage().description(command.description()).hidden(command.hidden());
+        return new CommandLine(summary);
     }
 
     /** Reads the version from the jar, where the build has written it with its commit. */

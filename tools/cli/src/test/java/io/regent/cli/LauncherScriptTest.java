@@ -233,6 +233,21 @@ class LauncherScriptTest {
     }
 
     @Test
+    void onlyShortCommandsPreferTheirOwnArchive() throws Exception {
+        Path java = java("25", release("25", "Any"));
+        Path archive = Path.of(archive(run(java, "broker")));
+        Files.createDirectories(archive.getParent());
+        Files.createFile(archive);
+        String ofServers = "-XX:AOTCache=" + archive;
+        assertThat(run(java, "topic")).contains(ofServers);
+
+        String ofCommands = "-XX:SharedArchiveFile=" + Files.createFile(Path.of(archive + "-commands"));
+
+        assertThat(run(java, "topic")).contains(ofCommands).doesNotContain(ofServers);
+        assertThat(run(java, "broker")).contains(ofServers).doesNotContain(ofCommands, "-XX:ArchiveRelocationMode=0");
+    }
+
+    @Test
     void symlinksLeadToThePackage() throws Exception {
         Path java = java("25", release("25", "Any"));
         Path link = Files.createSymbolicLink(directory.resolve("absolute"), home.resolve("bin/regent"));

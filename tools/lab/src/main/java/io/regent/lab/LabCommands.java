@@ -16,8 +16,8 @@ import java.util.List;
 /** The subcommands of {@code regent} that test and measure a cluster. */
 public final class LabCommands implements CommandProvider {
     @Override
-    public List<Object> commands() {
-        return List.of(new DrillCommand(), new CompareCommand(), new WarmUpCommand());
+    public List<Class<?>> commands() {
+        return List.of(DrillCommand.class, CompareCommand.class, WarmUpCommand.class);
     }
 
     @Override

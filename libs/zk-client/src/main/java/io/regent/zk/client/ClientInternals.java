@@ -4,12 +4,13 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import org.apache.zookeeper.ClientCnxn;
+import org.apache.zookeeper.ClientCnxnSocketNIO;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two things that a quick move needs and ZooKeeper's client has no API for: to give up a connection, and to connect
- * without first sleeping for up to a second. This is the only class that uses the client's private members. The caller
+ * What ZooKeeper's client has no API for: to give up a connection, to connect without first sleeping for up to a
+ * second, and to close without sleeping. This is the only class that uses the client's private members. The caller
  * synchronizes.
  */
 final class ClientInternals {
@@ -17,7 +18,7 @@ final class ClientInternals {
     private static final Logger LOG = LoggerFactory.getLogger(ClientInternals.class);
 
     private final ClientCnxn connection;
-    private final Object sendThread;
+    private final Thread sendThread;
     private final Object socket;
     private final Field readTimeout;
     private final Field connectTimeout;
@@ -28,7 +29,7 @@ final class ClientInternals {
         this.connection = connection;
         readTimeout = field(connection, "readTimeout");
         connectTimeout = field(connection, "connectTimeout");
-        sendThread = field(connection, "sendThread").get(connection);
+        sendThread = (Thread) field(connection, "sendThread").get(connection);
         isFirstConnect = field(sendThread, "isFirstConnect");
         Field socketField = field(sendThread, "clientCnxnSocket");
         socket = socketField.get(sendThread);
@@ -54,6 +55,15 @@ final class ClientInternals {
         Field field = owner.getClass().getDeclaredField(name);
         field.setAccessible(true);
         return field;
+    }
+
+    /**
+     * Ends the 100 ms that the NIO socket sleeps after it has closed. Only for a session that has ended; any thread.
+     */
+    void skipLastSleep() {
+        if (socket instanceof ClientCnxnSocketNIO) {
+            sendThread.interrupt();
+        }
     }
 
     /** Makes the next connection attempt start without a sleep, and gives it this timeout. Send thread only. */

@@ -1,8 +1,12 @@
 package io.regent.zk.client;
 
 import java.io.IOException;
+import java.util.Optional;
+import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.proto.RequestHeader;
 
 /**
  * ZooKeeper's client, extended to change its server quickly. To the client a move is an ordinary reconnect, so it keeps
@@ -14,6 +18,8 @@ class MovingClient extends ZooKeeper {
     static final long NEW_SESSION = 0;
 
     static final byte[] NO_PASSWORD = new byte[16];
+
+    private final Optional<ClientInternals> internals;
 
     /**
      * @param sessionId {@link #NEW_SESSION}, with {@link #NO_PASSWORD}, or the session id of an earlier client
@@ -29,7 +35,8 @@ class MovingClient extends ZooKeeper {
             ClientConfig config)
             throws IOException {
         super(connect, sessionTimeoutMs, watcher, sessionId, password, false, servers, config);
-        servers.attach(ClientInternals.of(cnxn), () -> Refusals.wasLoginRejected(this));
+        internals = ClientInternals.of(cnxn);
+        servers.attach(internals, () -> Refusals.wasLoginRejected(this));
     }
 
     /** Starts a {@link ServerMonitor}, if there may be another server to move to. */
@@ -39,6 +46,23 @@ class MovingClient extends ZooKeeper {
                     .daemon()
                     .name("zookeeper-monitor")
                     .start(new ServerMonitor(this, servers(), security, leavesEstablished));
+        }
+    }
+
+    /** Ends the session as ZooKeeper's client does, but without its sleep after the server has confirmed the end. */
+    @Override
+    public synchronized void close() throws InterruptedException {
+        try {
+            if (getState().isConnected()) {
+                RequestHeader header = new RequestHeader();
+                header.setType(OpCode.closeSession);
+                if (cnxn.submitRequest(header, null, null, null).getErr() == Code.OK.intValue()) {
+                    internals.ifPresent(ClientInternals::skipLastSleep);
+                }
+            }
+        } finally {
+            // A client that is closing sends no second request.
+            super.close();
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.test.TestingServer;
+import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,19 @@ class CuratorsTest {
                         Curators.connect(server.getConnectString(), TIMEOUT_MS, TIMEOUT_MS, ZkSecurity.NONE)) {
             curator.create().forPath("/a");
             assertThat(curator.getData().forPath("/a")).isEmpty();
+        }
+    }
+
+    @Test
+    void theSessionHasEndedWhenCloseReturns() throws Exception {
+        try (TestingServer server = new TestingServer(TestPorts.next());
+                CuratorFramework other =
+                        Curators.connect(server.getConnectString(), TIMEOUT_MS, TIMEOUT_MS, ZkSecurity.NONE)) {
+            try (CuratorFramework owner =
+                    Curators.connect(server.getConnectString(), TIMEOUT_MS, TIMEOUT_MS, ZkSecurity.NONE)) {
+                owner.create().withMode(CreateMode.EPHEMERAL).forPath("/a");
+            }
+            assertThat(other.checkExists().forPath("/a")).isNull();
         }
     }
 

@@ -13,9 +13,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
 
 /**
  * Finds a cluster's brokers from its ZooKeeper, and its ZooKeeper from a broker. Both ways compare the cluster's id,
@@ -23,6 +27,9 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 public final class Discovery {
     private static final String KEY = "zookeeper.connect";
+
+    /** Every broker from Kafka 2.0 on has this version. */
+    private static final short DESCRIBE_CONFIGS_VERSION = 2;
 
     private Discovery() {}
 
@@ -68,10 +75,24 @@ public final class Discovery {
                 .filter(each -> Contact.addressOf(each).equals(client.address()))
                 .findFirst()
                 .orElse(brokers.getFirst());
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
-        var request = client.admin().describeConfigs(List.of(resource)).values().get(resource);
-        ConfigEntry entry = client.await(request, "read the settings of broker " + broker.id())
-                .get(KEY);
+        // Starting an admin client for this one request would delay the command.
+        DescribeConfigsRequestData request = new DescribeConfigsRequestData()
+                .setResources(List.of(new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.BROKER.id())
+                        .setResourceName(broker.idString())
+                        .setConfigurationKeys(List.of(KEY))));
+        var response = (DescribeConfigsResponse)
+                client.send(Contact.addressOf(broker), new DescribeConfigsRequest(request, DESCRIBE_CONFIGS_VERSION));
+        var result = response.data().results().getFirst();
+        if (result.errorCode() != Errors.NONE.code()) {
+            throw client.failure(
+                    "read the settings of broker " + broker.id(),
+                    Errors.forCode(result.errorCode()).exception(result.errorMessage()));
+        }
+        var entry = result.configs().stream()
+                .filter(each -> each.name().equals(KEY))
+                .findFirst()
+                .orElse(null);
         if (entry == null || entry.value() == null || entry.value().isBlank()) {
             throw new CommandFailure("broker " + broker.id() + " shows no " + KEY + ", as in a KRaft cluster");
         }

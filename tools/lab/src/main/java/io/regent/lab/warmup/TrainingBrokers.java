@@ -22,6 +22,7 @@ final class TrainingBrokers implements AutoCloseable {
     private final List<BrokerServer> brokers = new ArrayList<>();
     private final List<Integer> ports;
     private final ClientSettings clientSettings;
+    private Map<String, String> lastSettings = Map.of();
 
     private TrainingBrokers(int count, ClientSettings clientSettings) throws IOException {
         this.ports = FreePorts.free(count);
@@ -59,9 +60,17 @@ final class TrainingBrokers implements AutoCloseable {
             settings.put("zookeeper.connect", zooKeeper);
             // All of them stop together, so no broker is left to take over leaders.
             settings.put("controlled.shutdown.enable", "false");
+            settings.put("offsets.topic.num.partitions", "1");
+            settings.put("group.initial.rebalance.delay.ms", "0");
+            lastSettings = settings;
             brokers.add(BrokerServer.start(BrokerConfig.fromMap(settings)));
         }
         return this;
+    }
+
+    /** The settings of the broker that started last. */
+    Map<String, String> lastSettings() {
+        return lastSettings;
     }
 
     int count() {

@@ -1,11 +1,18 @@
 package io.regent.lab.warmup;
 
+import io.regent.broker.config.PropertiesText;
 import io.regent.lab.drill.DrillCommand;
+import io.regent.lab.node.KafkaClients;
+import io.regent.local.node.ClassArchive;
+import io.regent.local.node.CommandArchive;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -57,12 +64,35 @@ public final class WarmUpCommand implements Callable<Integer> {
                         // The JVM records, which takes time.
                         "--expect=120000");
         String connect = cluster.zooKeeper().orElseThrow();
-        try (TrainingBrokers brokers = TrainingBrokers.plain(directory.resolve("plain"), connect)) {
-            TrainingTraffic.run(brokers.clients(), brokers.count(), TrainingTraffic.ALL_CODECS, PLAIN_TRAFFIC);
-        }
-        try (TrainingBrokers brokers = TrainingBrokers.secured(directory.resolve("secured"), connect)) {
-            TrainingTraffic.run(brokers.clients(), brokers.count(), List.of("none"), SECURED_TRAFFIC);
+        try (TrainingBrokers plain = TrainingBrokers.plain(directory.resolve("plain"), connect)) {
+            TrainingTraffic.run(plain.clients(), plain.count(), TrainingTraffic.ALL_CODECS, PLAIN_TRAFFIC);
+            try (TrainingBrokers secured = TrainingBrokers.secured(directory.resolve("secured"), connect)) {
+                TrainingTraffic.run(secured.clients(), secured.count(), List.of("none"), SECURED_TRAFFIC);
+                recordCommands(plain, secured.clients());
+            }
         }
         return exitCode;
+    }
+
+    private void recordCommands(TrainingBrokers plain, KafkaClients secured) throws IOException {
+        Optional<ClassArchive> archive = ClassArchive.current();
+        if (archive.isPresent()) {
+            CommandArchive.record(
+                    archive.get(),
+                    directory,
+                    directory.toString(),
+                    write("broker.properties", plain.lastSettings()),
+                    plain.clients().bootstrap(),
+                    secured.bootstrap(),
+                    write("secured.properties", secured.connection().kafka()),
+                    plain.lastSettings().get("log.dirs"));
+        }
+    }
+
+    /** Writes a properties file, and returns its path. */
+    private String write(String name, Map<String, String> settings) throws IOException {
+        return Files.writeString(
+                        directory.resolve(name), PropertiesText.edit("", settings, "For the training commands"))
+                .toString();
     }
 }

@@ -37,8 +37,8 @@ public record ClassArchive(Path file) {
     /** The number of archives to keep: for this build, earlier builds and other Java versions. */
     private static final int KEPT = 4;
 
-    /** A recording needs room for the archive and for the JVM's intermediate file. */
-    private static final long NEEDED_BYTES = 256L << 20;
+    /** A recording needs room for the archive, for the {@link CommandArchive} and for the JVM's intermediate file. */
+    private static final long NEEDED_BYTES = 320L << 20;
 
     /** A recording of the lowest priority is slow on a busy machine, but one that hangs must not keep the lock. */
     private static final long RECORDING_TIMEOUT_MINUTES = 20;
@@ -138,6 +138,7 @@ public record ClassArchive(Path file) {
                 FileLock lock = channel.lock()) {
             if (replace || !exists()) {
                 Files.deleteIfExists(file);
+                Files.deleteIfExists(CommandArchive.beside(file));
                 deleteUnfinished();
                 try (TemporaryDirectory cluster = new TemporaryDirectory("regent-prepare-")) {
                     recordWith(cluster.path());
@@ -204,6 +205,7 @@ public record ClassArchive(Path file) {
                     .toList();
         }
         for (Path old : oldestFirst.subList(0, Math.max(0, oldestFirst.size() - KEPT))) {
+            Files.deleteIfExists(CommandArchive.beside(old));
             Files.deleteIfExists(old);
         }
     }

@@ -74,7 +74,8 @@ final class Confirmation implements AutoCloseable {
                 atMs,
                 elected.afterMs().map(ms -> ms + atMs - elected.atMs()),
                 elected.holder(),
-                text(knownAtMs.size(), failures));
+                failures.isEmpty() && former.equals(Optional.of(winner))
+ ? "all live brokers still name node " + winner + "; they may not know its new epoch yet" : text(knownAtMs.size(), failures));
     }
 
     private <T> Map<Integer, CompletableFuture<T>> onEachBroker(ClusterClient.BrokerCall<T> call) {

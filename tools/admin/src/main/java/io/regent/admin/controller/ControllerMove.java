@@ -4,6 +4,7 @@ import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
+import io.regent.admin.health.IncidentText;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Output;
 import io.regent.controller.election.Candidate;
@@ -36,8 +37,23 @@ public final class ControllerMove {
     private final Stopwatch waited;
     private final List<RaceStep> steps = new ArrayList<>();
 
-    /** @param withoutControllerMs for how long {@code /controller} did not exist, over all elections */
-    public record Result(Holder controller, long withoutControllerMs, List<RaceStep> steps) {}
+    public record Result(Holder controller, List<RaceStep> steps) {
+        /** From the first deletion of {@code /controller} to the last step: a winner serves no broker at once. */
+        public long withoutControllerMs() {
+            return steps.stream()
+                    .filter(step -> step.stage() == RaceStep.Stage.GONE)
+                    .findFirst()
+                    .map(gone -> steps.getLast().atMs() - gone.atMs())
+                    .orElse(0L);
+        }
+
+        public String outage() {
+            String time = IncidentText.duration(withoutControllerMs());
+            return steps.getLast().stage() == RaceStep.Stage.KNOWN
+                    ? "The cluster had no controller for " + time + ", until all live brokers knew the new one."
+                    : "Not all brokers have confirmed it, so the time without a controller is unknown.";
+        }
+    }
 
     public ControllerMove(OperatedCluster cluster, MovePlan plan, Duration timeout, Output output) {
         this.cluster = cluster;
@@ -74,6 +90,9 @@ public final class ControllerMove {
                 && holder().isPresent()
                 && left().isPositive()
                 && elections < MovePlan.MAX_ELECTIONS) {
+            if (elections == 1) {
+                output.note("Another node has won. The command forces at most " + MovePlan.MAX_ELECTIONS + " elections, and Ctrl-C stops it safely. " + MovePlan.ELECTION_COST);
+            }
             forceElection(holder().get());
             elections++;
         }
@@ -87,11 +106,7 @@ public final class ControllerMove {
                                     + Candidate.MAX_TAKEOVERS + " times a minute")
                             .orElse(""));
         }
-        long withoutControllerMs = steps.stream()
-                .filter(step -> step.stage() == RaceStep.Stage.ELECTED)
-                .mapToLong(step -> step.afterMs().orElse(0L))
-                .sum();
-        return new Result(holder().orElseThrow(), withoutControllerMs, List.copyOf(steps));
+        return new Result(holder().orElseThrow(), List.copyOf(steps));
     }
 
     private boolean hasRegentNodes() {

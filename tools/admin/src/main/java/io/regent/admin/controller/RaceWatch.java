@@ -40,6 +40,7 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
     private Optional<Vacancy> vacancy = Optional.empty();
     private long notifiedMs;
     private long notifiedZxid = WatchedEvent.NO_ZXID;
+    private boolean isReplaced;
     private boolean isLost;
 
     private record Vacancy(int formerId, long sinceMs) {}
@@ -107,7 +108,8 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
         if (event.getType() != Watcher.Event.EventType.None) {
             session.thread().execute(() -> {
                 // A transaction that replaces the znode causes two notifications, and leaves no gap.
-                if (event.getZxid() == WatchedEvent.NO_ZXID || event.getZxid() != notifiedZxid) {
+                isReplaced = event.getZxid() != WatchedEvent.NO_ZXID && event.getZxid() == notifiedZxid;
+if (!isReplaced) {
                     notifiedMs = nowMs;
                 }
                 notifiedZxid = event.getZxid();
@@ -159,7 +161,7 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
         RaceStep elected = add(
                 RaceStep.Stage.ELECTED,
                 notifiedMs,
-                "node " + winner.id() + " has won the election, with epoch " + winner.epoch());
+                "node " + winner.id() + " has won the election, with epoch " + winner.epoch() + (isReplaced ? "; it replaced the znode in one transaction" : ""));
         Optional<Integer> former = vacancy.map(Vacancy::formerId);
         vacancy = Optional.empty();
         BooleanSupplier isCurrent = () -> holder.equals(elected.holder());

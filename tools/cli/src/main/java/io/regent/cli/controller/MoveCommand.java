@@ -7,7 +7,6 @@ import io.regent.admin.controller.ControllerStatus;
 import io.regent.admin.controller.Holder;
 import io.regent.admin.controller.MovePlan;
 import io.regent.admin.controller.RaceStep;
-import io.regent.admin.health.IncidentText;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
@@ -74,15 +73,14 @@ final class MoveCommand implements Callable<Integer> {
             ControllerMove.Result result = new ControllerMove(cluster, plan, timeout, output).run();
             output.result(
                     List.of("Moved the controller from node " + plan.from().id() + " to node "
-                            + result.controller().id() + ". The cluster had no controller for "
-                            + IncidentText.duration(result.withoutControllerMs()) + "."),
+                            + result.controller().id() + ". " + result.outage()),
                     document(plan.from(), result));
             return 0;
         }
     }
 
     private static Document unchanged(Holder holder) {
-        return document(holder, new ControllerMove.Result(holder, 0, List.of()));
+        return document(holder, new ControllerMove.Result(holder, List.of()));
     }
 
     private static Document document(Holder from, ControllerMove.Result result) {

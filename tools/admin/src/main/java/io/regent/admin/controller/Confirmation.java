@@ -75,7 +75,8 @@ final class Confirmation implements AutoCloseable {
                 elected.afterMs().map(ms -> ms + atMs - elected.atMs()),
                 elected.holder(),
                 failures.isEmpty() && former.equals(Optional.of(winner))
- ? "all live brokers still name node " + winner + "; they may not know its new epoch yet" : text(knownAtMs.size(), failures));
+                        ? "all live brokers still name node " + winner + "; they may not know its new epoch yet"
+                        : text(knownAtMs.size(), failures));
     }
 
     private <T> Map<Integer, CompletableFuture<T>> onEachBroker(ClusterClient.BrokerCall<T> call) {

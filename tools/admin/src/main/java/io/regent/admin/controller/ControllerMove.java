@@ -91,7 +91,8 @@ public final class ControllerMove {
                 && left().isPositive()
                 && elections < MovePlan.MAX_ELECTIONS) {
             if (elections == 1) {
-                output.note("Another node has won. The command forces at most " + MovePlan.MAX_ELECTIONS + " elections, and Ctrl-C stops it safely. " + MovePlan.ELECTION_COST);
+                output.note("Another node has won. The command forces at most " + MovePlan.MAX_ELECTIONS
+                        + " elections, and Ctrl-C stops it safely. " + MovePlan.ELECTION_COST);
             }
             forceElection(holder().get());
             elections++;

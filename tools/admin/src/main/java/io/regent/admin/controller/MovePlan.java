@@ -18,7 +18,8 @@ public record MovePlan(Holder from, List<Contender> successors) {
     /** Nobody can steer an open election, and each costs the cluster a takeover, so a move forces only this many. */
     static final int MAX_ELECTIONS = 10;
 
-    static final String ELECTION_COST = "Each winner reads all topics, which can take minutes in a large Kafka cluster; no failed leader is replaced meanwhile.";
+    static final String ELECTION_COST =
+            "Each winner reads all topics, which can take minutes in a large Kafka cluster; no failed leader is replaced meanwhile.";
 
     /** @throws CommandFailure if no node, or not the given one, can take over and keep the role */
     public static MovePlan of(ControllerStatus status, Optional<Integer> to) {
@@ -82,7 +83,8 @@ public record MovePlan(Holder from, List<Contender> successors) {
 
     public String preview() {
         String elections = "delete /controller until " + (successors.size() == 1 ? "node " : "one of the nodes ")
-                + Cells.list(successorIds()) + " wins the election, at most " + MAX_ELECTIONS + " times. " + ELECTION_COST;
+                + Cells.list(successorIds()) + " wins the election, at most " + MAX_ELECTIONS + " times. "
+                + ELECTION_COST;
         return nominee()
                 .map(id -> "Would ask node " + id + " to take over from node " + from.id() + "."
                         + (mayForceElections() ? " If it does not, the command would " + elections : ""))

@@ -109,7 +109,7 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
             session.thread().execute(() -> {
                 // A transaction that replaces the znode causes two notifications, and leaves no gap.
                 isReplaced = event.getZxid() != WatchedEvent.NO_ZXID && event.getZxid() == notifiedZxid;
-if (!isReplaced) {
+                if (!isReplaced) {
                     notifiedMs = nowMs;
                 }
                 notifiedZxid = event.getZxid();
@@ -161,7 +161,8 @@ if (!isReplaced) {
         RaceStep elected = add(
                 RaceStep.Stage.ELECTED,
                 notifiedMs,
-                "node " + winner.id() + " has won the election, with epoch " + winner.epoch() + (isReplaced ? "; it replaced the znode in one transaction" : ""));
+                "node " + winner.id() + " has won the election, with epoch " + winner.epoch()
+                        + (isReplaced ? "; it replaced the znode in one transaction" : ""));
         Optional<Integer> former = vacancy.map(Vacancy::formerId);
         vacancy = Optional.empty();
         BooleanSupplier isCurrent = () -> holder.equals(elected.holder());

@@ -26,7 +26,9 @@ class MovePlanTest {
     void electionsAreForcedOnlyForKafkaAndOlderNodes() {
         assertThat(plan(Optional.empty(), KAFKA, REGENT).preview())
                 .isEqualTo("Would ask node 3 to take over from node 1.");
-        assertThat(plan(Optional.of(2), KAFKA, REGENT).preview()).startsWith("Would delete /controller until node 2").contains("at most 10 times", "minutes in a large Kafka cluster");
+        assertThat(plan(Optional.of(2), KAFKA, REGENT).preview())
+                .startsWith("Would delete /controller until node 2")
+                .contains("at most 10 times", "minutes in a large Kafka cluster");
         assertThat(plan(Optional.of(3), REGENT.reporting(HealthReport.NONE)).preview())
                 .contains("ask node 3", "delete /controller");
     }
@@ -54,7 +56,11 @@ class MovePlanTest {
     }
 
     private static String outageEndingWith(RaceStep.Stage last) {
-        List<RaceStep> steps = List.of(step(RaceStep.Stage.FOUND, 0), step(RaceStep.Stage.GONE, 30), step(RaceStep.Stage.ELECTED, 30), step(last, 150));
+        List<RaceStep> steps = List.of(
+                step(RaceStep.Stage.FOUND, 0),
+                step(RaceStep.Stage.GONE, 30),
+                step(RaceStep.Stage.ELECTED, 30),
+                step(last, 150));
         return new ControllerMove.Result(new Holder(2, 2, 2, 0, false), steps).outage();
     }
 

@@ -14,6 +14,7 @@ import io.regent.cli.client.BrokerIds;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.UnitOptions;
+import io.regent.local.process.CleanUp;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,9 @@ final class MoveCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         CommandFailure.requireWithin("--timeout", timeout, Duration.ofSeconds(1), Duration.ofDays(1));
         Output output = access.output();
-        try (OperatedCluster cluster = access.openZooKeeper()) {
+        OperatedCluster cluster = access.openZooKeeper();
+        // After Ctrl-C, the nomination would otherwise block other moves until the session expires.
+        try (CleanUp onSignal = new CleanUp("end-nomination", cluster::close)) {
             ControllerStatus status = ControllerStatus.read(cluster);
             Optional<Holder> already = status.holder().filter(holder -> to != null && holder.id() == to);
             if (already.isPresent()) {

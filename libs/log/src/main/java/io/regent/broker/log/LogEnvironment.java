@@ -27,6 +27,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
  * @param time for intervals, and for checking the timestamps of clients
  * @param clock for whatever expires, and for the timestamps that the broker writes
  * @param maxTransactionTimeoutMs the longest transaction timeout of a producer
+ * @param topicIdWrites a separate queue, so that leader epochs do not wait for the ids of thousands of new logs
  * @param appendedBytes counts what all logs have appended
  * @param pendingWrites by log directory; see {@link #writesIn}
  * @param spaces by log directory; see {@link #spaceIn}
@@ -42,6 +43,7 @@ public record LogEnvironment(
         LogValidator.MetricsRecorder refusals,
         TailCache tails,
         PacedWrites pacedWrites,
+        PacedWrites topicIdWrites,
         ProducerBudget producerBudget,
         LongAdder appendedBytes,
         ConcurrentMap<String, PendingWrites> pendingWrites,
@@ -84,7 +86,8 @@ public record LogEnvironment(
                 producerConfig,
                 refusals,
                 new TailCache(),
-                new PacedWrites(scheduler),
+                new PacedWrites(scheduler, 1),
+                new PacedWrites(scheduler, PacedWrites.TOPIC_IDS_PER_TURN),
                 new ProducerBudget(time, scheduler),
                 new LongAdder(),
                 new ConcurrentHashMap<>(),

@@ -155,7 +155,7 @@ public final class PartitionLog {
                     LogEnvironment environment = store.environment();
                     environment.later(
                             "write-topic-id",
-                            () -> environment.pacedWrites().submit(this::writeTopicIdIfOpen, false),
+                            () -> environment.topicIdWrites().submit(this::writeTopicIdIfOpen, false),
                             0);
                 } else {
                     writeTopicId();

@@ -56,6 +56,7 @@ class TailCacheTest {
                 own.refusals(),
                 cache,
                 own.pacedWrites(),
+                own.topicIdWrites(),
                 own.producerBudget(),
                 own.appendedBytes(),
                 own.pendingWrites(),

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,11 +52,27 @@ class TopicIdFileTest {
     }
 
     @Test
-    void theIdOfAnEmptyLogWaitsForOtherBackgroundWrites() {
+    void theIdOfAnEmptyLogDoesNotShareTheQueueOfLeaderEpochs() {
         fixture.environment.pacedWrites().submit(() -> {}, false);
         log.assignTopicId(ID);
 
         fixture.scheduler.advance(0);
+
+        assertWritten();
+    }
+
+    @Test
+    void idsAreWrittenInTurnsWithAPauseAfterEach() {
+        PacedWrites writes = fixture.environment.topicIdWrites();
+        List<Integer> written = new ArrayList<>();
+        writes.submit(
+                () -> IntStream.range(1, PacedWrites.TOPIC_IDS_PER_TURN)
+                        .forEach(number -> writes.submit(() -> written.add(number), false)),
+                false);
+        log.assignTopicId(ID);
+
+        fixture.scheduler.advance(0);
+        assertThat(written).hasSize(PacedWrites.TOPIC_IDS_PER_TURN - 1);
         assertThat(file()).doesNotExist();
 
         fixture.scheduler.advance(PacedWrites.PAUSE_MS);

@@ -64,6 +64,16 @@ sealed interface ClockSource {
         return !times().isEmpty() && times().stream().allMatch(time -> time.skewMs(now) != 0);
     }
 
+    /** Whether any sample, or the last agreement, certainly differs from the node's time. */
+    default boolean hasSkew(Now now) {
+        for (RemoteTime time : times()) {
+            if (time.skewMs(now) != 0) {
+                return true;
+            }
+        }
+        return agreed().isPresent() && agreed().get().skewMs(now) != 0;
+    }
+
     default boolean isUnheard() {
         return this instanceof Unknown || this instanceof Alone;
     }

@@ -43,6 +43,10 @@ record ComparedClock(ClockSource zooKeeper, boolean isZooKeeperElsewhere, ClockS
     }
 
     long laterMs() {
+        // Groups read the time for each request, and usually every winner would give the same.
+        if (!peers.hasSkew(now) && !zooKeeper.hasSkew(now)) {
+            return now.ownMs();
+        }
         Optional<RemoteTime> winner =
                 confirmation().or(this::majority).or(this::steady).or(this::voteOfZooKeeper);
         return winner.isPresent()

@@ -6,16 +6,16 @@ import java.util.SequencedSet;
 import org.apache.kafka.server.util.Scheduler;
 
 /**
- * Runs disk writes that nobody waits for one at a time, with a pause after each turn. A failover changes the leader epochs
- * of thousands of logs, and flushing them all at once would delay ZooKeeper and the appends on the same disk. Any
- * thread may call it. A write is queued at most once, so the number of logs bounds the queue.
+ * Runs disk writes that nobody waits for one at a time, with a pause after each turn. A failover changes the leader
+ * epochs of thousands of logs, and flushing them all at once would delay ZooKeeper and the appends on the same disk.
+ * Any thread may call it. A write is queued at most once, so the number of logs bounds the queue.
  */
 public final class PacedWrites {
     static final long PAUSE_MS = 10;
 
     /**
-     * A pause after each topic id would add to its processor time, and leave more ids for first appends to wait
-     * for. The turns still end, so that the scheduler's other tasks run even if it has only one thread.
+     * A pause after each topic id would add to its processor time, and leave more ids for first appends to wait for.
+     * The turns still end, so that the scheduler's other tasks run even if it has only one thread.
      */
     static final int TOPIC_IDS_PER_TURN = 50;
 

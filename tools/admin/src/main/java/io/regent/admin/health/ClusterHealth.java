@@ -62,13 +62,18 @@ public record ClusterHealth(
             new HealthFinding.Kind("broker-unreachable", "cannot reach broker {} at its advertised address {}");
 
     /**
+     * @param firstTimeout how long to wait for any broker of the destination
+     * @param timeout how long to wait for each live broker afterwards
      * @param topics reads the metadata of the topics to check
      * @throws CommandFailure if no broker responds
      */
     public static ClusterHealth read(
-            Destination destination, Duration timeout, Function<Contact, MetadataResponse> topics) {
+            Destination destination,
+            Duration firstTimeout,
+            Duration timeout,
+            Function<Contact, MetadataResponse> topics) {
         MetadataResponse metadata;
-        try (Contact contact = Contact.first(destination, timeout)) {
+        try (Contact contact = Contact.first(destination, firstTimeout)) {
             metadata = topics.apply(contact);
         }
         Map<Integer, Node> live = new TreeMap<>(metadata.brokersById());

@@ -50,11 +50,14 @@ public final class HealthCommand implements Callable<Integer> {
     private static final HealthFinding.Kind SERVER_DOWN =
             new HealthFinding.Kind("zookeeper-server-down", "{} is not running; the other servers are still a quorum");
 
-    /** One wait for the first broker, and one for all others. */
-    private static final int WAITS = 2;
+    /**
+     * The share of the timeout for the first contact, which also loads the classes for TLS and SASL. The rest is kept
+     * back so that this wait ends with its own reason.
+     */
+    private static final int FIRST_CONTACT_PERCENT = 90;
 
-    /** Of the timeout, kept back so that the last wait ends with its own reason. */
-    private static final int RESERVE_PERCENT = 10;
+    /** The share for each broker afterwards, so that a hung one leaves time to check the others. */
+    private static final int BROKER_PERCENT = 45;
 
     @Option(
             names = "--broker-only",
@@ -116,7 +119,7 @@ public final class HealthCommand implements Callable<Integer> {
 
     private int checkCluster(ClientOptions.Target target) {
         Destination destination = target.destination();
-        Duration wait = Duration.ofMillis(Math.max(1, timeout.toMillis() * (100 - RESERVE_PERCENT) / 100 / WAITS));
+        Duration wait = shareOfTimeout(BROKER_PERCENT);
         Optional<CompletableFuture<Boolean>> pendingZooKeeper = target.local()
                 .filter(local -> local.state().hasZooKeeper())
                 .map(local -> Background.start(() -> hasQuorum(local))
@@ -125,7 +128,8 @@ public final class HealthCommand implements Callable<Integer> {
         HealthReports ofAddresses = HealthReports.request(destination.addresses(), destination.settings(), wait);
         CompletableFuture<ClusterHealth> pending = Background.start(() -> {
                     options.requireRunning(target);
-                    return ClusterHealth.read(destination, wait, Contact::metadata);
+                    return ClusterHealth.read(
+                            destination, shareOfTimeout(FIRST_CONTACT_PERCENT), wait, Contact::metadata);
                 })
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
 
@@ -158,6 +162,10 @@ public final class HealthCommand implements Callable<Integer> {
                                 "partitions",
                                 cluster.map(known -> known.partitions().document()))
                         .with("zooKeeperReachable", zooKeeper));
+    }
+
+    private Duration shareOfTimeout(int percent) {
+        return Duration.ofMillis(Math.max(1, timeout.toMillis() * percent / 100));
     }
 
     private static List<HealthFinding> missingServers(LocalCluster local) {

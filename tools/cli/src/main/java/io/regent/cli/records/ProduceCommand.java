@@ -377,10 +377,10 @@ public final class ProduceCommand implements Callable<Integer> {
         if (!(failure instanceof RetriableException)) {
             return Background.reason(failure);
         }
-        CompletableFuture<List<String>> problems = Background.start(() -> HealthFinding.sentences(
-                ClusterHealth.read(destination, DIAGNOSIS_TIMEOUT, contact -> contact.metadata(List.of(topic)))
-                        .partitions()
-                        .problems()));
+        CompletableFuture<List<String>> problems = Background.start(() -> HealthFinding.sentences(ClusterHealth.read(
+                        destination, DIAGNOSIS_TIMEOUT, DIAGNOSIS_TIMEOUT, contact -> contact.metadata(List.of(topic)))
+                .partitions()
+                .problems()));
         List<String> reasons = Background.failureOf(problems).map(List::of).orElseGet(problems::join);
         return "no acknowledgement within " + Units.duration(timeout.get()) + " (a broker may still have stored some); "
                 + (reasons.isEmpty() ? "see: " + destination.suggest("health") : String.join("; ", reasons));

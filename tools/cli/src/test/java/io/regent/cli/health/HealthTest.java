@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
+import com.google.common.base.Stopwatch;
 import io.regent.admin.health.ClusterHealth;
 import io.regent.admin.health.DiskFailure;
 import io.regent.admin.health.HealthReports;
@@ -23,6 +24,7 @@ import io.regent.testing.TestPorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -202,6 +204,19 @@ class HealthTest {
 
             assertThat(health.get("healthy").asBoolean(true)).isFalse();
             assertThat(health.at("/problems/0").asText()).contains("no response in time");
+        }
+    }
+
+    /** The first contact also loads the classes for TLS and SASL, which takes seconds on a busy machine. */
+    @Test
+    void theFirstBrokerGetsMostOfTheTimeout() throws Exception {
+        try (ServerSocket silent = new ServerSocket(TestPorts.next(), 1, InetAddress.getLoopbackAddress())) {
+            Clients regent = new Clients("127.0.0.1:" + silent.getLocalPort());
+            Stopwatch waited = Stopwatch.createStarted();
+
+            regent.run("health --timeout 4s").exitsWith(1);
+
+            assertThat(waited.elapsed()).isGreaterThan(Duration.ofMillis(3_500));
         }
     }
 

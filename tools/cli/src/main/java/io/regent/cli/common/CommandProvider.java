@@ -6,10 +6,10 @@ import java.util.List;
 
 /** A service by which another module adds subcommands to {@code regent}. */
 public interface CommandProvider {
-    /** New instances of picocli commands, in the order of the help. */
+    /** The classes of picocli commands, in the order of the help. */
     List<Class<?>> commands();
 
-    /** The same for the subcommands of {@code regent cluster}. */
+    /** New instances of the subcommands of {@code regent cluster}, in the order of the help. */
     List<Object> clusterCommands();
 
     /**

@@ -43,7 +43,7 @@ public record ClassArchive(Path file) {
     /** A recording of the lowest priority is slow on a busy machine, but one that hangs must not keep the lock. */
     private static final long RECORDING_TIMEOUT_MINUTES = 20;
 
-    private static final String SUFFIX = ".classes";
+    static final String SUFFIX = ".classes";
     private static final String PREPARING = "Preparing this Java for fast starts (once, about a minute)";
 
     /** The JVM that prepares in the background only waits for the one that records. */
@@ -138,7 +138,7 @@ public record ClassArchive(Path file) {
                 FileLock lock = channel.lock()) {
             if (replace || !exists()) {
                 Files.deleteIfExists(file);
-                Files.deleteIfExists(CommandArchive.beside(file));
+                CommandArchive.deleteOrphans(file.getParent());
                 deleteUnfinished();
                 try (TemporaryDirectory cluster = new TemporaryDirectory("regent-prepare-")) {
                     recordWith(cluster.path());
@@ -205,8 +205,8 @@ public record ClassArchive(Path file) {
                     .toList();
         }
         for (Path old : oldestFirst.subList(0, Math.max(0, oldestFirst.size() - KEPT))) {
-            Files.deleteIfExists(CommandArchive.beside(old));
             Files.deleteIfExists(old);
         }
+        CommandArchive.deleteOrphans(file.getParent());
     }
 }

@@ -2,6 +2,7 @@ package io.regent.local.node;
 
 import io.regent.local.process.Processes;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
  * <p>Used by the JVM that records the class archive, whose lock and time limit also cover this file.
  */
 public final class CommandArchive {
+    private static final String SUFFIX = "-commands";
     private static final String TRAINING_CLASS = "io.regent.cli.TrainingCommands";
     private static final List<String> JVM = List.of("-Xmx1g", "-XX:TieredStopAtLevel=1");
 
@@ -28,17 +30,33 @@ public final class CommandArchive {
     private CommandArchive() {}
 
     /** The file that belongs to this class archive. {@code bin/regent} derives the same name. */
-    static Path beside(Path classArchive) {
-        return Path.of(classArchive + "-commands");
+    private static Path beside(Path classArchive) {
+        return Path.of(classArchive + SUFFIX);
+    }
+
+    /** Deletes the files whose class archive has been deleted, or was never finished. */
+    static void deleteOrphans(Path directory) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + ClassArchive.SUFFIX + SUFFIX)) {
+            for (Path each : files) {
+                String path = each.toString();
+                if (Files.notExists(Path.of(path.substring(0, path.lastIndexOf(SUFFIX))))) {
+                    Files.deleteIfExists(each);
+                }
+            }
+        }
     }
 
     /**
-     * Runs the training commands in another JVM, and archives the classes that they have loaded.
+     * Runs the training commands in another JVM, and archives the classes that they have loaded. Does nothing
+     * for another class path than that of {@code bin/regent}, which alone uses the result.
      *
      * @param directory for intermediate files
      * @param arguments those of {@code TrainingCommands}
      */
     public static void record(ClassArchive archive, Path directory, String... arguments) throws IOException {
+        if (System.getProperty(RegentJvm.CLASS_PATH) != null) {
+            return;
+        }
         Path list = directory.resolve("commands.classlist");
         run(List.of("-XX:DumpLoadedClassList=" + list), arguments);
         Files.write(

@@ -185,6 +185,11 @@ public final class TopicCache {
         return metrics.cachedPartitions();
     }
 
+    /** Publishes the metrics. A command does without them, because starting JMX would delay it. Any thread. */
+    public void registerMetrics() {
+        metrics.register();
+    }
+
     /** Removes the metrics. Any thread, since the session's thread may have stopped. */
     public void removeMetrics() {
         metrics.close();

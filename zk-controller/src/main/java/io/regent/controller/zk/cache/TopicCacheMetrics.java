@@ -27,6 +27,9 @@ final class TopicCacheMetrics implements AutoCloseable {
 
     TopicCacheMetrics(SessionThread clock) {
         this.clock = clock;
+    }
+
+    void register() {
         group.newGauge("DirtyCount", () -> dirtyCount);
         group.newGauge("LagMs", this::lagMs);
         group.newGauge("TopicCount", () -> cached.topics().size());

@@ -130,7 +130,6 @@ public final class ClusterReader {
             session.removeListener(this);
             watches.stop();
             topics.close();
-            topics.removeMetrics();
         }
 
         @Override

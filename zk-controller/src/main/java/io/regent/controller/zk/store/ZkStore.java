@@ -107,6 +107,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         this.session = session;
         this.election = new ControllerElection(brokerId, session, idIsOurs, badZnodes, new Outcome());
         this.topicCache = new TopicCache(session, badZnodes, newTopicId, new CacheListener());
+        topicCache.registerMetrics();
         this.deletionMarkers = new DeletionMarkers(topicCache, this::report);
         this.listing = new ControllerListing(session);
         this.ownZnode = new OwnControllerZnode(session, () -> !closed && committer == null && !election.isRunning());

@@ -47,8 +47,8 @@ public final class CommandArchive {
     }
 
     /**
-     * Runs the training commands in another JVM, and archives the classes that they have loaded. Does nothing
-     * for another class path than that of {@code bin/regent}, which alone uses the result.
+     * Runs the training commands in another JVM, and archives the classes that they have loaded. Does nothing for
+     * another class path than that of {@code bin/regent}, which alone uses the result.
      *
      * @param directory for intermediate files
      * @param arguments those of {@code TrainingCommands}

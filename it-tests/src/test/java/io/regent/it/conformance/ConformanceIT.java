@@ -130,7 +130,7 @@ class ConformanceIT {
                                 .containsEntry(
                                         "kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec Count", "counts");
                         Map<String, String> shown = ofRegent.read();
-                        // This listed difference appears only when a log has been idle for half a minute.
+                        // One topic has flush.messages, so the count does not depend on flushes in the background.
                         assertThat(shown).containsEntry(FLUSHES, "counts");
                         assertKnown(Difference.between("MBeans", "@" + broker, expected, shown));
                     });

@@ -5,6 +5,7 @@ import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Utils;
@@ -12,7 +13,7 @@ import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 
 /**
- * Writes a log's leader-epoch-checkpoint in the background. Otherwise a broker that becomes leader of a thousand
+ * Writes a log's leader-epoch-checkpoint some time after each change. Otherwise a broker that becomes leader of a thousand
  * partitions would wait for a thousand disk flushes before it serves the first.
  *
  * <p>A crash loses only epochs that are not needed. Recovery rebuilds the epochs above the recovery point from the
@@ -20,7 +21,8 @@ import org.apache.kafka.storage.internals.log.EpochEntry;
  * {@link #flushPending}. The file may also still have epochs that a truncation removed. They begin at or above the
  * recovery point, where recovery trusts only the records.
  *
- * <p>Background writes take turns in {@link PacedWrites}. A list that the file already has is not written again, which
+ * <p>A list that only adds epochs to the file therefore waits for the log's next flush. Any other change is written in
+ * the background, where writes take turns in {@link PacedWrites}. A list that the file already has is not written again, which
  * is the usual case when a log is loaded.
  *
  * <p>Any thread may call it; it never writes an older list over a newer one.
@@ -116,10 +118,10 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         synchronized (writing) {
             synchronized (this) {
                 scheduled = false;
-                if (pending == null || pending.equals(stored)) {
+                if (pending == null || Collections.indexOfSubList(pending, stored) == 0) {
                     return;
                 }
-                truncated = !stored.isEmpty() && !continues(pending, stored.getLast());
+                truncated = !continues(pending, stored.getLast());
             }
         }
         // Truncations go first. If Kafka recovers this log, it adds the missing epochs, but keeps the removed ones.

@@ -22,6 +22,9 @@ final class LogEpochs extends LeaderEpochFileCache {
      */
     private volatile EpochEntry newest;
 
+    /** The offset at which an epoch last followed a higher one, or -1. */
+    private volatile long fallOffset = -1;
+
     private LogEpochs(TopicPartition topicPartition, EpochCheckpoint checkpoint) {
         super(topicPartition, checkpoint, new AtOnce());
         this.checkpoint = checkpoint;
@@ -45,8 +48,7 @@ final class LogEpochs extends LeaderEpochFileCache {
     void begin(int epoch, long endOffset) {
         if (latestEpoch().orElse(-1) != epoch) {
             checkpoint.omit(new EpochEntry(epoch, endOffset));
-            super.assign(epoch, endOffset);
-            changed();
+            add(epoch, endOffset);
         }
     }
 
@@ -67,9 +69,25 @@ final class LogEpochs extends LeaderEpochFileCache {
         }
         EpochEntry known = newest;
         if (known == null || known.epoch != epoch || startOffset < known.startOffset) {
-            super.assign(epoch, startOffset);
-            changed();
+            add(epoch, startOffset);
         }
+    }
+
+    private void add(int epoch, long startOffset) {
+        if (epoch < latestEpoch().orElse(epoch)) {
+            fallOffset = startOffset;
+        }
+        super.assign(epoch, startOffset);
+        changed();
+    }
+
+    /**
+     * Whether the epoch falls in this range of offsets, as after ZooKeeper was restored from a backup. Until such
+     * records are flushed, {@link SegmentRecovery} may mistake them for truncated ones.
+     */
+    boolean fallsWithin(long fromOffset, long endOffset) {
+        long offset = fallOffset;
+        return fromOffset <= offset && offset < endOffset;
     }
 
     @Override

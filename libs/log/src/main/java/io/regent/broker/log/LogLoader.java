@@ -274,8 +274,16 @@ public final class LogLoader {
         }
         if (atEnd.isEmpty() && !restoreFromSnapshot(logStart, end)) {
             new ProducerStateLoader(segments, environment.clock()).rebuild(producers, logStart, end, origin.clean());
+            if (end > logStart && listing.snapshots().containsKey(end)) {
+                flushReplacedSnapshot();
+            }
         }
         producers.dateLoadedProducers(segments, environment.clock().earlierMs());
+    }
+
+    /** A power cut could keep only the removal of a damaged snapshot, and a clean start would then find no producers. */
+    private void flushReplacedSnapshot() throws IOException {
+        Utils.flushDir(dir.toPath());
     }
 
     /** Loads the snapshot that a clean shutdown has left at the log end, and returns false if that fails. */
@@ -395,13 +403,20 @@ public final class LogLoader {
             recovered.put(found.baseOffset(), new SegmentRecovery.Result(0, point.offset()));
             return;
         }
-        if (!environment.spaceIn(dir.getParent()).tryWrite(() -> ResumePointFile.unseal(dir, point))) {
-            ResumePointFile.withdraw(dir);
-            resumePoint = Optional.empty();
+        if (found.size() == point.last().end()) {
+            unseal(point);
         }
         LogSegment segment = SegmentOpener.resumed(found, point, config, environment.time());
         segments.add(segment);
         recoverFrom(segment, scratch, Optional.of(point));
+    }
+
+    /** Keeps rebuilt, unflushed indexes from passing for sealed. A segment that stays longer than its point cannot. */
+    private void unseal(ResumePoint point) throws IOException {
+        if (!environment.spaceIn(dir.getParent()).tryWrite(() -> ResumePointFile.unseal(dir, point))) {
+            ResumePointFile.withdraw(dir);
+            resumePoint = Optional.empty();
+        }
     }
 
     private void recoverFrom(LogSegment segment, ProducerStates scratch, Optional<ResumePoint> from)
@@ -428,6 +443,9 @@ public final class LogLoader {
                     topicPartition,
                     result.truncatedBytes(),
                     result.nextOffset());
+            if (from.isPresent()) {
+                unseal(from.get());
+            }
             // The invalid bytes go last, because after another crash only they would show that the log ends here.
             discardAfter(segment);
             segment.log().truncateTo(segment.size() - result.truncatedBytes());

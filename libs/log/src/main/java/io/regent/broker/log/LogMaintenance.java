@@ -369,9 +369,9 @@ public final class LogMaintenance {
         return draft;
     }
 
-    /** Whether the log is idle, and closing or recovering it would still take work. This method takes no lock. */
-    public boolean isSealDue(long nowMs) {
-        return (store.hasChanged() || !resumePoints.isAtEnd())
+    /** Whether the log is idle, and its recovery would check at least {@code minBytes} or could misjudge an epoch. This method takes no lock. */
+    public boolean isSealDue(long nowMs, long minBytes) {
+        return (unflushedBytes() >= minBytes || epochs.fallsWithin(store.recoveryPoint(), store.endOffset()))
                 && nowMs - store.lastAppendMs().orElse(openedMs) >= idleMs
                 && store.isReadable();
     }
@@ -383,7 +383,6 @@ public final class LogMaintenance {
 
     private ResumePoints.Draft sealActive() throws IOException {
         LogSegment active;
-        OptionalLong snapshot;
         ResumePoints.Draft draft;
         int truncations;
         synchronized (lock) {
@@ -393,7 +392,7 @@ public final class LogMaintenance {
             store.trimActive();
             snapshots.take();
             active = store.active();
-            snapshot = producers.latestSnapshotOffset();
+            OptionalLong snapshot = producers.latestSnapshotOffset();
             if (snapshot.isEmpty() && !producers.isEmpty() && store.space().explainsFailure()) {
                 // A start after a clean shutdown would conclude that the log has no producers.
                 throw store.space().full();
@@ -404,9 +403,7 @@ public final class LogMaintenance {
         }
         flushRolled();
         store.flushUnlessRemoved(active);
-        if (snapshot.isPresent()) {
-            flushSnapshot(snapshot.getAsLong());
-        }
+        // Only the snapshot's name must be on disk. If its checksum fails, a start reads the producers from the records.
         store.flushDirectory();
         epochs.flushPending();
         synchronized (lock) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.log.EpochEntry;
+import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EpochCheckpointTest {
+    private static final String RAISED = "0\n1\n" + EPOCH + " 1\n";
+
     @TempDir
     Path logDir;
 
@@ -39,14 +42,15 @@ class EpochCheckpointTest {
     }
 
     @Test
-    void aNewLeaderDoesNotWaitForTheDisk() throws IOException {
+    void aNewEpochIsWrittenWithTheNextFlush() throws IOException {
         log.assignEpochStartOffset(EPOCH, 0);
         append(log, "1");
         log.assignEpochStartOffset(EPOCH + 1, 1);
 
         assertThat(log.latestEpoch()).hasValue(EPOCH + 1);
-        assertThat(onDisk()).isEmpty();
         fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
+        assertThat(onDisk()).isEmpty();
+        log.flush();
         assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 0));
     }
 
@@ -80,31 +84,32 @@ class EpochCheckpointTest {
         append(log, "1");
         log.flush();
         fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
-        Path first = checkpointOfNewLeader("other-0");
-        Path second = checkpointOfNewLeader("other-1");
+        Path first = checkpointWithRaisedStart("other-0");
+        Path second = checkpointWithRaisedStart("other-1");
         log.truncateTo(0);
 
         fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
-        assertThat(first).isNotEmptyFile();
+        assertThat(first).hasContent(RAISED);
         assertThat(onDisk()).isNotEmpty();
         fixture.scheduler.advance(PacedWrites.PAUSE_MS);
         assertThat(onDisk()).isEmpty();
-        assertThat(second).isEmptyFile();
+        assertThat(second).content().isNotEqualTo(RAISED);
         fixture.scheduler.advance(PacedWrites.PAUSE_MS);
-        assertThat(second).isNotEmptyFile();
+        assertThat(second).hasContent(RAISED);
     }
 
     @Test
     void aFlushDoesNotWaitForItsTurn() throws IOException {
-        Path other = checkpointOfNewLeader("other-0");
-        append(log, "1");
+        Path other = checkpointWithRaisedStart("other-0");
+        raiseStart(log);
+        append(log, "3");
         fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
-        assertThat(other).isNotEmptyFile();
-        assertThat(onDisk()).isEmpty();
+        assertThat(other).hasContent(RAISED);
+        assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 0));
 
         log.flush();
 
-        assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 0));
+        assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 1));
     }
 
     @Test
@@ -117,14 +122,14 @@ class EpochCheckpointTest {
         epochs.assign(EPOCH, 0);
         epochs.flushPending();
         fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
-        Path first = checkpointOfNewLeader("other-0");
-        Path second = checkpointOfNewLeader("other-1");
+        Path first = checkpointWithRaisedStart("other-0");
+        Path second = checkpointWithRaisedStart("other-1");
         epochs.truncateFromStartAsyncFlush(1);
 
         fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
-        assertThat(first).isNotEmptyFile();
+        assertThat(first).hasContent(RAISED);
         fixture.scheduler.advance(PacedWrites.PAUSE_MS);
-        assertThat(second).isNotEmptyFile();
+        assertThat(second).hasContent(RAISED);
         fixture.scheduler.advance(PacedWrites.PAUSE_MS);
         assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 1));
     }
@@ -140,14 +145,21 @@ class EpochCheckpointTest {
         assertThat(fixture.failures.hasOfflineLogDir(log.logDir())).isTrue();
     }
 
-    private Path checkpointOfNewLeader(String name) throws IOException {
+    private static void raiseStart(PartitionLog log) {
+        append(log, "1", "2");
+        log.flush();
+        log.updateHighWatermark(2);
+        log.maybeIncrementLogStartOffset(1, LogStartOffsetIncrementReason.ClientRecordDeletion);
+    }
+
+    private Path checkpointWithRaisedStart(String name) throws IOException {
         PartitionLog other = LogLoader.open(
                 logDir.resolve(name).toFile(),
                 config(),
                 LogLoader.Checkpoints.NEW_LOG,
                 fixture.environment,
                 Optional.empty());
-        append(other, "1");
+        raiseStart(other);
         return LeaderEpochCheckpointFile.newFile(other.dir()).toPath();
     }
 
@@ -182,7 +194,7 @@ class EpochCheckpointTest {
 
     @Test
     void aDeletedLogWritesNothingIntoTheDirectoryOfANewLogOfItsName() throws IOException {
-        append(log, "1");
+        raiseStart(log);
         log.renameForDeletion();
         Files.createDirectory(fixture.dir.toPath());
 

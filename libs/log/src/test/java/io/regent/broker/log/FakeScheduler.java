@@ -55,14 +55,6 @@ public final class FakeScheduler implements Scheduler {
                 .run();
     }
 
-    /** Moves the clock, and runs only the one-time tasks of this name. */
-    public void runOnly(String name, long afterMs) {
-        time.sleep(afterMs);
-        List<Task> named = tasks.stream().filter(task -> task.name.equals(name)).toList();
-        tasks.removeAll(named);
-        named.forEach(task -> task.work.run());
-    }
-
     /** The times until the tasks of this name are due. */
     public synchronized List<Long> delaysMs(String name) {
         return tasks.stream()

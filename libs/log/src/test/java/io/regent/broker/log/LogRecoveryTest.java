@@ -197,7 +197,7 @@ class LogRecoveryTest {
         append(log, "1", "2");
         log.appendAsLeader(batch("torn"), EPOCH + 1, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
         int size = log.store().active().size();
-        fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
+        log.flush();
         kill();
         try (FileChannel channel = FileChannel.open(logFile(0).toPath(), StandardOpenOption.WRITE)) {
             channel.truncate(size - 3L);

@@ -140,15 +140,16 @@ class ResumePointTest {
 
     @Test
     void aLogThatIsWrittenAgainWaitsLongerForItsNextSeal() {
+        append(log, "some");
         long nowMs = fixture.time.hiResClockMs();
-        assertThat(log.maintenance().isSealDue(nowMs + 29_000)).isFalse();
-        assertThat(log.maintenance().isSealDue(nowMs + 30_000)).isTrue();
+        assertThat(log.maintenance().isSealDue(nowMs + 29_000, 1)).isFalse();
+        assertThat(log.maintenance().isSealDue(nowMs + 30_000, 1)).isTrue();
         log.maintenance().seal().publish();
-        assertThat(log.maintenance().isSealDue(nowMs + 60_000)).isFalse();
+        assertThat(log.maintenance().isSealDue(nowMs + 60_000, 1)).isFalse();
 
         append(log, "more");
 
-        assertThat(log.maintenance().isSealDue(nowMs + 59_000)).isFalse();
-        assertThat(log.maintenance().isSealDue(nowMs + 60_000)).isTrue();
+        assertThat(log.maintenance().isSealDue(nowMs + 59_000, 1)).isFalse();
+        assertThat(log.maintenance().isSealDue(nowMs + 60_000, 1)).isTrue();
     }
 }

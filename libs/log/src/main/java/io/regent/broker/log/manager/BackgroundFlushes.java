@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides when the logs of one directory get new resume points. Busy logs are flushed by their bytes, which bounds what
- * a start after a crash must read. Idle logs are sealed, which leaves nothing to do when they are closed. It runs on
+ * a start after a crash must read. Idle logs are sealed unless their recovery would be short anyway. It runs on
  * the scheduler, one round at a time.
  */
 final class BackgroundFlushes {
@@ -41,6 +41,12 @@ final class BackgroundFlushes {
 
     private static final long SEALING_PAUSE_MS = 750;
 
+    /** How often all logs are searched for busy ones, as long as the broker appends. */
+    private static final long BUSY_SEARCH_MS = 750;
+
+    /** How often all logs are searched for idle ones. */
+    private static final long IDLE_SEARCH_MS = 10_000;
+
     private final Limits limits;
     private final LogEnvironment environment;
     private final PendingWrites writes;
@@ -51,6 +57,10 @@ final class BackgroundFlushes {
     private final Set<PartitionLog> skipped = Collections.newSetFromMap(new WeakHashMap<>());
 
     private long checkedBytes;
+
+    /** What the broker had appended before the last round that found no log to flush. */
+    private long settledBytes = -1;
+
     private long measureAtBytes;
     private long gentleRoundAtMs;
     private long sealAtMs;
@@ -62,9 +72,11 @@ final class BackgroundFlushes {
      *     point, so smaller ones would cost the producers more than they save a recovery
      * @param roundBytes a round ends with a checkpoint of all logs, so an urgent one flushes at least this much
      * @param measureBytes the logs are measured again when the broker has appended this much
+     * @param idleBytes an idle log is sealed from this size on. Recovery checks less with one read, while a seal takes
+     *     at least four flushes
      */
-    record Limits(long unflushedBytes, long busyBytes, long roundBytes, long measureBytes) {
-        static final Limits DEFAULT = new Limits(128 * MEGABYTE, 16 * MEGABYTE, 32 * MEGABYTE, 16 * MEGABYTE);
+    record Limits(long unflushedBytes, long busyBytes, long roundBytes, long measureBytes, long idleBytes) {
+        static final Limits DEFAULT = new Limits(128 * MEGABYTE, 16 * MEGABYTE, 32 * MEGABYTE, 16 * MEGABYTE, 32 * 1024);
     }
 
     private record Backlog(PartitionLog log, long bytes) {}
@@ -118,10 +130,12 @@ final class BackgroundFlushes {
     /** Does what is due, and returns whether the next round must follow at once. */
     private boolean flushAndSeal() {
         boolean isUrgent = isMeasuringDue();
-        if (!isUrgent && nowMs() < gentleRoundAtMs) {
+        if (!isUrgent && nowMs() < nextRoundAtMs()) {
             return false;
         }
+        long appendedBytes = environment.appendedBytes().sum();
         boolean flushed = flushBusy(isUrgent);
+        settledBytes = flushed ? -1 : appendedBytes;
         if (flushed && isUrgent) {
             return true;
         }
@@ -129,13 +143,17 @@ final class BackgroundFlushes {
         if (nowMs() >= sealAtMs) {
             sealIdle();
         }
-        gentleRoundAtMs = flushed ? nowMs() + GENTLE_PAUSE_MS : sealAtMs;
+        gentleRoundAtMs = nowMs() + (flushed ? GENTLE_PAUSE_MS : BUSY_SEARCH_MS);
         return false;
+    }
+
+    private long nextRoundAtMs() {
+        return environment.appendedBytes().sum() == settledBytes ? sealAtMs : gentleRoundAtMs;
     }
 
     /** Only one of the two can take the wake-up, so rounds never overlap. */
     private void sleepUntilWriteOrRound() {
-        long delayMs = Math.max(CHECK_MS, gentleRoundAtMs - nowMs());
+        long delayMs = Math.max(CHECK_MS, nextRoundAtMs() - nowMs());
         Runnable wakeUp = () -> runAfter(CHECK_MS);
         writes.wakeOnWrite(wakeUp);
         Runnable timeout = () -> {
@@ -198,7 +216,7 @@ final class BackgroundFlushes {
         long startMs = nowMs();
         List<ResumePoints.Draft> drafts = new ArrayList<>();
         for (PartitionLog log : candidates()) {
-            if (log.maintenance().isSealDue(startMs)) {
+            if (log.maintenance().isSealDue(startMs, limits.idleBytes())) {
                 attemptOn(log, () -> drafts.add(log.maintenance().seal()));
                 if (nowMs() - startMs >= SEALING_MS || isMeasuringDue()) {
                     break;
@@ -206,7 +224,7 @@ final class BackgroundFlushes {
             }
         }
         publish(drafts);
-        sealAtMs = nowMs() + SEALING_PAUSE_MS;
+        sealAtMs = nowMs() + (drafts.isEmpty() ? IDLE_SEARCH_MS : SEALING_PAUSE_MS);
     }
 
     /** The checkpoint goes first, or a crash in between would leave points that recovery must refuse. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each test begins with five logs that have just become busy together. The limit has room for two. */
 class BackgroundFlushesTest {
-    private static final BackgroundFlushes.Limits LIMITS = new BackgroundFlushes.Limits(10_000, 4_000, 8_000, 16_000);
+    private static final BackgroundFlushes.Limits LIMITS = new BackgroundFlushes.Limits(10_000, 4_000, 8_000, 16_000, 1_000);
 
     private final FakeTime time = new FakeTime(LogFixture.START_MS);
     private final FakeScheduler scheduler = new FakeScheduler(time);
@@ -89,7 +89,7 @@ class BackgroundFlushesTest {
         logs.stream().skip(1).forEach(log -> LogFixture.append(log, "v"));
 
         assertThat(unflushedLogsAfter(50)).isEqualTo(3);
-        assertThat(logs.getFirst().maintenance().isSealDue(time.hiResClockMs())).isFalse();
+        assertThat(logs.getFirst().maintenance().unflushedBytes()).isZero();
     }
 
     private void appendToEach(int bytes) {

@@ -233,14 +233,15 @@ class LogCostTest {
         PartitionLog log = logs.log(ORDERS);
         logs.scheduler.advance(50);
         List<Long> asleep = logs.scheduler.delaysMs("background-flushes");
-        assertThat(asleep).containsOnly(750L);
+        assertThat(asleep).containsOnly(10_000L);
 
         append(log, batch(record("k", "v")));
         append(log, batch(record("k", "v")));
         assertThat(logs.scheduler.delaysMs("background-flushes")).containsOnlyOnce(50L);
 
         logs.scheduler.advance(750);
-        logs.scheduler.advance(750);
+        logs.scheduler.advance(10_000);
+        logs.scheduler.advance(10_000);
         assertThat(logs.scheduler.delaysMs("background-flushes")).isEqualTo(asleep);
     }
 

@@ -52,6 +52,15 @@ class RestartCostTest {
         measure(8, 500_000_000 / BATCH_BYTES);
     }
 
+    @Test
+    void quietLogs() throws Exception {
+        int logs = Integer.getInteger("logs", 2_000);
+        run("new", logs, 1, "idle");
+        run("killed a minute after the first records", logs, 0, "stop");
+        run("stopped", logs, 1, "idle");
+        run("killed a minute after the second records", logs, 0, "stop");
+    }
+
     private void measure(int logs, int batches) throws Exception {
         run("new", logs, batches, "kill");
         run("killed while writing", logs, 0, "stop");
@@ -107,17 +116,21 @@ class RestartCostTest {
             if (args[3].equals("stop")) {
                 print("closing", manager::close);
             }
+            if (args[3].equals("idle")) {
+                print("idling", () -> Time.SYSTEM.sleep(60_000));
+            }
             Runtime.getRuntime().halt(0);
         }
 
         private static void write(LogManager manager, int logs, int batches) {
             byte[] value = new byte[BATCH_BYTES];
-            Optional<Uuid> topicId = Optional.of(Uuid.randomUuid());
+            Optional<Uuid> topicId = Optional.of(new Uuid(1, 2));
+            long producer = ProcessHandle.current().pid();
             for (int sequence = 0; sequence < batches; sequence++) {
                 for (int partition = 0; partition < logs; partition++) {
                     LogFixture.append(
                             manager.getOrCreate(new TopicPartition("t", partition), topicId, true),
-                            LogFixture.idempotent(1, 0, sequence, new SimpleRecord(System.currentTimeMillis(), value)));
+                            LogFixture.idempotent(producer, 0, sequence, new SimpleRecord(System.currentTimeMillis(), value)));
                 }
             }
         }

@@ -38,6 +38,7 @@ final class Broker {
                     "1000"),
             false));
 
+    final FakeTime time = new FakeTime(LogFixture.START_MS);
     final FakeScheduler scheduler;
     final LogManager manager;
 
@@ -45,7 +46,6 @@ final class Broker {
     final List<String> warnings;
 
     Broker(Path root, Properties topicConfig) {
-        FakeTime time = new FakeTime(LogFixture.START_MS);
         List<File> dirs = List.of(root.resolve("a").toFile(), root.resolve("b").toFile());
         scheduler = new FakeScheduler(time);
         manager = new LogManager(

@@ -3,6 +3,7 @@ package io.regent.broker.log.power;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.ResumePoints;
+import io.regent.broker.log.manager.EagerSeals;
 import io.regent.broker.log.manager.FutureLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class Workload {
         /** Flushes for a resume point, which other steps may overtake before it is published. */
         DRAFT(2),
         PUBLISH(3),
-        /** Lets so much time pass that the log is sealed. */
+        /** Lets so much time pass that the log is sealed, however small it is. */
         IDLE(3),
         /** Kills the broker. The next one neither sees nor changes the resume point, like Kafka. */
         OTHER_BROKER(2),
@@ -170,7 +171,7 @@ final class Workload {
                     draft.publish();
                 }
             }
-            case IDLE -> broker.scheduler.runOnly("background-flushes", IDLE_MS);
+            case IDLE -> EagerSeals.runAfter(IDLE_MS, broker.time, broker.manager, () -> broker.scheduler.runEarly("log-recovery-points"));
             case OTHER_BROKER -> {
                 Path dir = log().dir().toPath();
                 kill();

@@ -13,8 +13,8 @@ import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 
 /**
- * Writes a log's leader-epoch-checkpoint some time after each change. Otherwise a broker that becomes leader of a thousand
- * partitions would wait for a thousand disk flushes before it serves the first.
+ * Writes a log's leader-epoch-checkpoint some time after each change. Otherwise a broker that becomes leader of a
+ * thousand partitions would wait for a thousand disk flushes before it serves the first.
  *
  * <p>A crash loses only epochs that are not needed. Recovery rebuilds the epochs above the recovery point from the
  * records, and an epoch without records cannot have been replicated. Therefore the recovery point moves only after
@@ -22,8 +22,8 @@ import org.apache.kafka.storage.internals.log.EpochEntry;
  * recovery point, where recovery trusts only the records.
  *
  * <p>A list that only adds epochs to the file therefore waits for the log's next flush. Any other change is written in
- * the background, where writes take turns in {@link PacedWrites}. A list that the file already has is not written again, which
- * is the usual case when a log is loaded.
+ * the background, where writes take turns in {@link PacedWrites}. A list that the file already has is not written
+ * again, which is the usual case when a log is loaded.
  *
  * <p>Any thread may call it; it never writes an older list over a newer one.
  */

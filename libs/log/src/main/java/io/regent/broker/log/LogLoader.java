@@ -281,7 +281,9 @@ public final class LogLoader {
         producers.dateLoadedProducers(segments, environment.clock().earlierMs());
     }
 
-    /** A power cut could keep only the removal of a damaged snapshot, and a clean start would then find no producers. */
+    /**
+     * A power cut could keep only the removal of a damaged snapshot, and a clean start would then find no producers.
+     */
     private void flushReplacedSnapshot() throws IOException {
         Utils.flushDir(dir.toPath());
     }

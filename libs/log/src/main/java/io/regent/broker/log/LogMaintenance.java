@@ -369,7 +369,10 @@ public final class LogMaintenance {
         return draft;
     }
 
-    /** Whether the log is idle, and its recovery would check at least {@code minBytes} or could misjudge an epoch. This method takes no lock. */
+    /**
+     * Whether the log is idle, and its recovery would check at least {@code minBytes} or could misjudge an epoch. This
+     * method takes no lock.
+     */
     public boolean isSealDue(long nowMs, long minBytes) {
         return (unflushedBytes() >= minBytes || epochs.fallsWithin(store.recoveryPoint(), store.endOffset()))
                 && nowMs - store.lastAppendMs().orElse(openedMs) >= idleMs
@@ -403,7 +406,8 @@ public final class LogMaintenance {
         }
         flushRolled();
         store.flushUnlessRemoved(active);
-        // Only the snapshot's name must be on disk. If its checksum fails, a start reads the producers from the records.
+        // Only the snapshot's name must be on disk. If its checksum fails, a start reads the producers from the
+        // records.
         store.flushDirectory();
         epochs.flushPending();
         synchronized (lock) {

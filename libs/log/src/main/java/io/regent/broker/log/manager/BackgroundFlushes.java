@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides when the logs of one directory get new resume points. Busy logs are flushed by their bytes, which bounds what
- * a start after a crash must read. Idle logs are sealed unless their recovery would be short anyway. It runs on
- * the scheduler, one round at a time.
+ * a start after a crash must read. Idle logs are sealed unless their recovery would be short anyway. It runs on the
+ * scheduler, one round at a time.
  */
 final class BackgroundFlushes {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundFlushes.class);
@@ -76,7 +76,8 @@ final class BackgroundFlushes {
      *     at least four flushes
      */
     record Limits(long unflushedBytes, long busyBytes, long roundBytes, long measureBytes, long idleBytes) {
-        static final Limits DEFAULT = new Limits(128 * MEGABYTE, 16 * MEGABYTE, 32 * MEGABYTE, 16 * MEGABYTE, 32 * 1024);
+        static final Limits DEFAULT =
+                new Limits(128 * MEGABYTE, 16 * MEGABYTE, 32 * MEGABYTE, 16 * MEGABYTE, 32 * 1024);
     }
 
     private record Backlog(PartitionLog log, long bytes) {}

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each test begins with five logs that have just become busy together. The limit has room for two. */
 class BackgroundFlushesTest {
-    private static final BackgroundFlushes.Limits LIMITS = new BackgroundFlushes.Limits(10_000, 4_000, 8_000, 16_000, 1_000);
+    private static final BackgroundFlushes.Limits LIMITS =
+            new BackgroundFlushes.Limits(10_000, 4_000, 8_000, 16_000, 1_000);
 
     private final FakeTime time = new FakeTime(LogFixture.START_MS);
     private final FakeScheduler scheduler = new FakeScheduler(time);

@@ -1,11 +1,9 @@
 package io.regent.broker.log.manager;
 
 import io.regent.broker.log.FakeScheduler;
+import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.LogFixture;
-import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.FakeTime;
-import java.util.List;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 
@@ -18,10 +16,16 @@ public final class EagerSeals {
     /** Moves the clock, and runs one round on all logs and copies. */
     public static void runAfter(long idleMs, FakeTime time, LogManager manager, Runnable checkpoint) {
         FakeScheduler scheduler = new FakeScheduler(time);
-        LogEnvironment environment = new LogEnvironment(time, scheduler, new LogDirFailureChannel(1), 900_000,
-                new ProducerStateManagerConfig(86_400_000, false), LogFixture.silent());
+        LogEnvironment environment = new LogEnvironment(
+                time,
+                scheduler,
+                new LogDirFailureChannel(1),
+                900_000,
+                new ProducerStateManagerConfig(86_400_000, false),
+                LogFixture.silent());
         var limits = new BackgroundFlushes.Limits(NEVER_BYTES, NEVER_BYTES, NEVER_BYTES, NEVER_BYTES, 0);
-        new BackgroundFlushes(limits, environment, environment.writesIn("all"), manager::logsAndCopies, checkpoint).start();
+        new BackgroundFlushes(limits, environment, environment.writesIn("all"), manager::logsAndCopies, checkpoint)
+                .start();
         scheduler.advance(idleMs);
     }
 }

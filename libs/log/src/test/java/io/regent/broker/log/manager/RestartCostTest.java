@@ -130,7 +130,8 @@ class RestartCostTest {
                 for (int partition = 0; partition < logs; partition++) {
                     LogFixture.append(
                             manager.getOrCreate(new TopicPartition("t", partition), topicId, true),
-                            LogFixture.idempotent(producer, 0, sequence, new SimpleRecord(System.currentTimeMillis(), value)));
+                            LogFixture.idempotent(
+                                    producer, 0, sequence, new SimpleRecord(System.currentTimeMillis(), value)));
                 }
             }
         }

@@ -70,11 +70,18 @@ class FlushCountTest implements FileCalls.Listener {
     /** The names, without offsets, of the log's files that are flushed for the record and in the following hours. */
     private List<String> flushesForRecord(int bytes, int epoch) {
         flushed.clear();
-        FileCalls.during(() -> {
-            broker.log().assignEpochStartOffset(epoch, broker.log().logEndOffset());
-            broker.log().appendAsLeader(LogFixture.batch("v".repeat(bytes)), epoch, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
-            idleForHours();
-        }, this);
+        FileCalls.during(
+                () -> {
+                    broker.log().assignEpochStartOffset(epoch, broker.log().logEndOffset());
+                    broker.log()
+                            .appendAsLeader(
+                                    LogFixture.batch("v".repeat(bytes)),
+                                    epoch,
+                                    AppendOrigin.CLIENT,
+                                    VerificationGuard.SENTINEL);
+                    idleForHours();
+                },
+                this);
         return List.copyOf(flushed);
     }
 

@@ -171,7 +171,9 @@ final class Workload {
                     draft.publish();
                 }
             }
-            case IDLE -> EagerSeals.runAfter(IDLE_MS, broker.time, broker.manager, () -> broker.scheduler.runEarly("log-recovery-points"));
+            case IDLE ->
+                EagerSeals.runAfter(
+                        IDLE_MS, broker.time, broker.manager, () -> broker.scheduler.runEarly("log-recovery-points"));
             case OTHER_BROKER -> {
                 Path dir = log().dir().toPath();
                 kill();

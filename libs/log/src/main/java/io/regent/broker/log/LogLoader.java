@@ -274,18 +274,8 @@ public final class LogLoader {
         }
         if (atEnd.isEmpty() && !restoreFromSnapshot(logStart, end)) {
             new ProducerStateLoader(segments, environment.clock()).rebuild(producers, logStart, end, origin.clean());
-            if (end > logStart && listing.snapshots().containsKey(end)) {
-                flushReplacedSnapshot();
-            }
         }
         producers.dateLoadedProducers(segments, environment.clock().earlierMs());
-    }
-
-    /**
-     * A power cut could keep only the removal of a damaged snapshot, and a clean start would then find no producers.
-     */
-    private void flushReplacedSnapshot() throws IOException {
-        Utils.flushDir(dir.toPath());
     }
 
     /** Loads the snapshot that a clean shutdown has left at the log end, and returns false if that fails. */

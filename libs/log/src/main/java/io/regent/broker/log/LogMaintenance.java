@@ -386,6 +386,7 @@ public final class LogMaintenance {
 
     private ResumePoints.Draft sealActive() throws IOException {
         LogSegment active;
+        OptionalLong snapshot;
         ResumePoints.Draft draft;
         int truncations;
         synchronized (lock) {
@@ -395,7 +396,7 @@ public final class LogMaintenance {
             store.trimActive();
             snapshots.take();
             active = store.active();
-            OptionalLong snapshot = producers.latestSnapshotOffset();
+            snapshot = producers.latestSnapshotOffset();
             if (snapshot.isEmpty() && !producers.isEmpty() && store.space().explainsFailure()) {
                 // A start after a clean shutdown would conclude that the log has no producers.
                 throw store.space().full();
@@ -406,8 +407,10 @@ public final class LogMaintenance {
         }
         flushRolled();
         store.flushUnlessRemoved(active);
-        // Only the snapshot's name must be on disk. If its checksum fails, a start reads the producers from the
-        // records.
+        if (snapshot.isPresent()) {
+            // A scan could not replace it, because it misses the producers whose records lie below the log start.
+            flushSnapshot(snapshot.getAsLong());
+        }
         store.flushDirectory();
         epochs.flushPending();
         synchronized (lock) {

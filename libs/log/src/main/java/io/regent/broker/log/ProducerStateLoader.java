@@ -26,7 +26,8 @@ import org.apache.kafka.storage.internals.log.ProducerStateManager;
 /**
  * Rebuilds the producer state at an offset by loading the newest earlier snapshot and replaying the records that
  * follow. Called while a log loads, or under the partition log's lock. It never changes the log itself, nor waits for
- * the disk: a snapshot that is incomplete after a crash is detected by its checksum.
+ * the disk: a snapshot that is incomplete after a crash is detected by its checksum, and closing the log flushes the
+ * newest snapshot.
  */
 final class ProducerStateLoader {
     private static final int CHUNK_BYTES = 256 * 1024;

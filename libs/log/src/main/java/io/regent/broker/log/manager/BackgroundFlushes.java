@@ -73,7 +73,7 @@ final class BackgroundFlushes {
      * @param roundBytes a round ends with a checkpoint of all logs, so an urgent one flushes at least this much
      * @param measureBytes the logs are measured again when the broker has appended this much
      * @param idleBytes an idle log is sealed from this size on. Recovery checks less with one read, while a seal takes
-     *     at least four flushes
+     *     at least five flushes
      */
     record Limits(long unflushedBytes, long busyBytes, long roundBytes, long measureBytes, long idleBytes) {
         static final Limits DEFAULT =

@@ -51,11 +51,11 @@ class FlushCountTest implements FileCalls.Listener {
     }
 
     @Test
-    void aLogIsSealedWithFourFlushesOnceItsRecordsAddUp() {
+    void aLogIsSealedWithItsSnapshotOnceItsRecordsAddUp() {
         assertThat(flushesForRecord(40_000, 1)).contains(".log", "leader-epoch-checkpoint.tmp");
 
         assertThat(flushesForRecord(20_000, 1)).isEmpty();
-        assertThat(flushesForRecord(20_000, 1)).containsExactly(".log", ".index", ".timeindex", "t-0");
+        assertThat(flushesForRecord(20_000, 1)).containsExactly(".log", ".index", ".timeindex", ".snapshot", "t-0");
         assertThat(broker.log().maintenance().unflushedBytes()).isZero();
     }
 

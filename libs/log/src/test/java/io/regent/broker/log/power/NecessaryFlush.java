@@ -33,7 +33,6 @@ enum NecessaryFlush {
     REMOVED_MARKER("LogDirectory.takeCleanMarker", "/", "APPEND STOP START APPEND"),
     RECOVERED_RECORDS("LogLoader.recoverFrom", ".log", "APPEND ROLL KILL START STOP"),
     REBUILT_INDEXES("SegmentRecovery.runRepeatably", "index", "APPEND ROLL KILL START STOP"),
-    REPLACED_SNAPSHOT("LogLoader.flushReplacedSnapshot", "/", "APPEND STOP POWER_CUT START STOP"),
     DISCARDED_NAMES("LogLoader.discard", "/", "APPEND ROLL APPEND POWER_CUT START APPEND");
 
     private final String method;

@@ -101,7 +101,7 @@ class CompareIT {
     }
 
     @Test
-    void openMessagingIsMeasuredWithJavaClientsAndOnTheFloor() throws Exception {
+    void openMessagingIsMeasuredWhileRetentionDeletesAndOnTheFloor() throws Exception {
         Path json = directory.resolve("figures.json");
         Path temporary = Files.createDirectory(directory.resolve("tmp"));
         NodeArguments.use();
@@ -114,17 +114,17 @@ class CompareIT {
                                 "--workload=openmessaging",
                                 "--only=regent,floor",
                                 "--warm-up=0",
-                                "--seconds=1",
+                                "--seconds=5",
                                 "--json=" + json),
                         "")
                 .succeeded();
 
-        assertThat(new ObjectMapper().readTree(json.toFile()).at("/workloads/0/systems"))
-                .hasSize(2)
-                .allSatisfy(system -> {
-                    assertThat(system.get("cpuMicros").asDouble()).isPositive();
-                    assertThat(system.get("storedRecords").asLong()).isPositive();
-                });
+        JsonNode systems = new ObjectMapper().readTree(json.toFile()).at("/workloads/0/systems");
+        assertThat(systems.at("/0/deletedPercent").asDouble()).isPositive();
+        assertThat(systems).hasSize(2).allSatisfy(system -> {
+            assertThat(system.get("cpuMicros").asDouble()).isPositive();
+            assertThat(system.get("storedRecords").asLong()).isPositive();
+        });
         assertThat(temporary).isEmptyDirectory();
     }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
@@ -107,8 +108,23 @@ public record StoredLogs(Path directory) {
                     position += batch.sizeInBytes();
                 }
             } while (position > start);
+        } catch (NoSuchFileException e) {
+            // Retention has deleted the segment since it was listed.
         } catch (CorruptRecordException e) {
             // The zeros of a preallocated segment follow its last batch.
+        }
+    }
+
+    /** The base offset of a partition's oldest segment, or 0 if it has none. */
+    public long firstOffset(TopicPartition partition) {
+        try {
+            return segments(directory.resolve(partition.toString())).stream()
+                    .findFirst()
+                    .map(segment ->
+                            Long.parseLong(segment.getFileName().toString().replace(".log", "")))
+                    .orElse(0L);
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read " + partition + " in " + directory + ": " + e.getMessage(), e);
         }
     }
 

@@ -10,6 +10,7 @@ import org.HdrHistogram.Histogram;
 /** Which of a producer's numbered records have been consumed, and how late. Any thread. */
 final class Deliveries {
     private final BitSet consumed = new BitSet();
+    private int firstMissing;
     private Histogram micros = Tally.newHistogram();
     private Optional<String> failure = Optional.empty();
 
@@ -35,7 +36,9 @@ final class Deliveries {
         if (failure.isPresent()) {
             throw new CommandFailure(failure.get());
         }
-        int missing = acknowledged - consumed.get(0, acknowledged).cardinality();
+        firstMissing = consumed.nextClearBit(firstMissing);
+        int from = Math.min(firstMissing, acknowledged);
+        int missing = acknowledged - from - consumed.get(from, acknowledged).cardinality();
         return missing == 0
                 ? Optional.empty()
                 : Optional.of("the consumer did not get " + Numbers.count(missing, "acknowledged record"));

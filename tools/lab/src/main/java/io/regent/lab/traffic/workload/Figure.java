@@ -18,6 +18,7 @@ enum Figure {
     RESIDENT("residentMb", "resident memory of the largest broker, MB"),
     LOAD_CPU("loadCpuMicros", "the load's own processor time, µs"),
     BATCH_RECORDS("batchRecords", "records in a batch at the highest rate"),
+    DELETED("deletedPercent", "deleted by retention at the highest rate, %% of the writes"),
     BUSY("busyPercent", "machine busy at the highest rate, %%"),
     PACED_BUSY("pacedBusyPercent", "machine busy%2$s, %%"),
     PAUSES("loadPausePercent", "clients' GC pauses at the highest rate, %%"),
@@ -44,6 +45,9 @@ enum Figure {
             case YOUNG_P99 -> isMessaging ? MessagingTrial.YOUNG_PACE : 0;
             default -> workload.pace;
         };
+        if (isMessaging && this == STORED) {
+            return "acknowledged records, all consumed";
+        }
         return String.format(
                 Locale.ROOT,
                 label,

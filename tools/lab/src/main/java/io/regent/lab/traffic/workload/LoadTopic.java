@@ -4,6 +4,7 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.KafkaClients;
+import io.regent.lab.node.StoredLogs;
 import io.regent.lab.node.Waiting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,8 +28,12 @@ import org.apache.kafka.common.utils.Utils;
 record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
     private static final int PROBE_TIMEOUT_MS = 60_000;
 
-    /** Creates it, and waits until all leaders serve. */
     static LoadTopic create(OwnCluster cluster, int partitions) {
+        return create(cluster, partitions, Map.of());
+    }
+
+    /** Creates it, and waits until all leaders serve. */
+    static LoadTopic create(OwnCluster cluster, int partitions, Map<String, String> settings) {
         int brokers = cluster.brokerPids().size();
         String name = "load-" + Long.toHexString(System.nanoTime());
         Map<Integer, List<Integer>> replicas = new HashMap<>();
@@ -41,8 +46,10 @@ record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
                             .toList());
             ends.put(new TopicPartition(name, partition), OffsetSpec.latest());
         }
+        Map<String, String> configs = new HashMap<>(settings);
         // A follower that left the ISR would make writes cheaper.
-        NewTopic topic = new NewTopic(name, replicas).configs(Map.of("min.insync.replicas", Integer.toString(brokers)));
+        configs.put("min.insync.replicas", Integer.toString(brokers));
+        NewTopic topic = new NewTopic(name, replicas).configs(configs);
         try (Admin admin = admin(cluster)) {
             Uuid id = await(admin.createTopics(List.of(topic)).topicId(name), "create a topic");
             LoadTopic created = new LoadTopic(cluster, name, id, partitions);
@@ -99,9 +106,14 @@ record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
      * @throws CommandFailure with the first fault
      */
     void check(Function<Ledger, Optional<String>> fault) {
+        checkLogDirs(logDir -> fault.apply(Ledger.storedIn(logDir, name, partitions)));
+    }
+
+    /** As {@link #check}, for a caller that reads each broker's log directory itself. */
+    void checkLogDirs(Function<Path, Optional<String>> fault) {
         List<Path> logDirs = cluster.logDirs();
         for (int broker = 1; broker <= logDirs.size(); broker++) {
-            Optional<String> found = fault.apply(Ledger.storedIn(logDirs.get(broker - 1), name, partitions));
+            Optional<String> found = fault.apply(logDirs.get(broker - 1));
             if (found.isPresent()) {
                 throw new CommandFailure("on broker " + broker + ", " + found.get());
             }
@@ -114,6 +126,14 @@ record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
                 ? Optional.empty()
                 : Optional.of("the topic holds " + stored.records() + " records instead of the " + records
                         + " acknowledged"));
+    }
+
+    /** The number of records that retention has deleted on the first broker. */
+    long deletedRecords() {
+        StoredLogs logs = new StoredLogs(cluster.logDirs().getFirst());
+        return IntStream.range(0, partitions)
+                .mapToLong(partition -> logs.firstOffset(new TopicPartition(name, partition)))
+                .sum();
     }
 
     /** The directories of its replicas, also those that are being deleted. */

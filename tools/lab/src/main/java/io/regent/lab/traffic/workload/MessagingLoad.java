@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
@@ -22,10 +24,31 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Kafka's Java producer and consumer on a topic of their own. A record's key is its number, and its value starts with
- * the time at which it was due. The calling thread sends, and the consumer has its own thread.
+ * Kafka's Java producer and consumer on one topic with a retention by size. A record's key is its number, and its value
+ * starts with the time at which it was due. The calling thread sends, and the consumer has its own thread.
  */
 final class MessagingLoad implements Load {
+    /** By default, a broker would apply the retention only every five minutes. */
+    static final Map<String, String> BROKER_SETTINGS = Map.of("log.retention.check.interval.ms", "1000");
+
+    /** This is twice the size from which Regent flushes a log in the background, so both kinds of flush occur. */
+    private static final long SEGMENT_BYTES = 32 << 20;
+
+    private static final long RETENTION_BYTES = 4 << 20;
+    private static final Map<String, String> TOPIC =
+            Map.of("segment.bytes", Long.toString(SEGMENT_BYTES), "retention.bytes", Long.toString(RETENTION_BYTES));
+
+    /**
+     * The producer waits when it is this far ahead of the oldest record that was not consumed. That is a quarter of
+     * what the topic retains, so no record is deleted before it is consumed.
+     */
+    private static final int MAX_LAG_RECORDS = 100_000;
+
+    private static final int LAG_CHECK_RECORDS = 1_000;
+
+    /** Filling visits each partition this often, so that the consumer's lag is spread over all of them. */
+    private static final int FILL_ROUNDS = 100;
+
     private static final Map<String, Object> PRODUCER = Map.of("acks", "all", "linger.ms", 1, "batch.size", 131_072);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration DELIVERY_TIMEOUT = Duration.ofMinutes(2);
@@ -36,6 +59,7 @@ final class MessagingLoad implements Load {
     private final Deliveries deliveries = new Deliveries();
     private final BatchSizes batchSizes;
     private final LoadTopic topic;
+    private final AtomicLongArray acknowledged;
     private final byte[] value;
     private final Producer<byte[], byte[]> producer;
     private final Thread consuming =
@@ -45,7 +69,8 @@ final class MessagingLoad implements Load {
 
     private MessagingLoad(OwnCluster cluster, Writes writes, BatchSizes batchSizes) {
         this.batchSizes = batchSizes;
-        this.topic = LoadTopic.create(cluster, writes.partitions());
+        this.topic = LoadTopic.create(cluster, writes.partitions(), TOPIC);
+        this.acknowledged = new AtomicLongArray(writes.partitions());
         this.value = new byte[writes.valueBytes()];
         new Random(0).nextBytes(value);
         this.producer = cluster.clients().producer(PRODUCER, new ByteArraySerializer());
@@ -81,12 +106,29 @@ final class MessagingLoad implements Load {
         }
     }
 
+    /**
+     * Gives the logs the sizes that they have in an old topic: the retention, and evenly different shares of a segment.
+     * From then on, they roll and are deleted one by one. Logs of equal size would all do so at the same moment, which
+     * a run could include or miss.
+     */
+    void fill() {
+        for (int round = 0; round < FILL_ROUNDS; round++) {
+            for (int partition = 0; partition < topic.partitions(); partition++) {
+                long bytes = RETENTION_BYTES + SEGMENT_BYTES * partition / topic.partitions();
+                for (long left = bytes / FILL_ROUNDS; left > 0; left -= value.length) {
+                    send(System.nanoTime(), partition);
+                }
+            }
+        }
+        awaitDeliveries();
+    }
+
     /** The pace counts records. The run lasts until the last of them is consumed. */
     @Override
     public Tally run(Duration time, int pace) {
         int first = sent;
         long startNanos = System.nanoTime();
-        while (!isFull()) {
+        while (true) {
             long elapsedNanos = System.nanoTime() - startNanos;
             long dueNanos = pace == Driver.UNPACED ? elapsedNanos : TimeUnit.SECONDS.toNanos(sent - first) / pace;
             // A system that is far behind its pace would otherwise hold up the run without a bound.
@@ -104,13 +146,23 @@ final class MessagingLoad implements Load {
     }
 
     private void send(long dueNanos) {
+        send(dueNanos, null);
+    }
+
+    /** @param partition null if the key decides, as in {@link ProducerRecord} */
+    private void send(long dueNanos, Integer partition) {
+        if (sent > MAX_LAG_RECORDS && sent % LAG_CHECK_RECORDS == 0) {
+            awaitConsumed(sent - MAX_LAG_RECORDS);
+        }
         // The producer has copied the value when it returns.
         ByteBuffer.wrap(value).putLong(dueNanos);
-        var unused = producer.send(new ProducerRecord<>(topic.name(), Ints.toByteArray(sent++), value), this::answered);
+        var unused = producer.send(
+                new ProducerRecord<>(topic.name(), partition, Ints.toByteArray(sent++), value), this::answered);
     }
 
     private void answered(RecordMetadata record, Exception failure) {
         if (failure == null) {
+            acknowledged.incrementAndGet(record.partition());
             batchSizes.acknowledged(record.partition());
         } else {
             deliveries.fail("the producer failed: " + ExceptionText.withCauses(failure));
@@ -119,18 +171,30 @@ final class MessagingLoad implements Load {
 
     private Histogram awaitDeliveries() {
         producer.flush();
-        Waiting.untilNo(DELIVERY_TIMEOUT, DELIVERY_CHECK, () -> deliveries.missingOf(sent));
+        awaitConsumed(sent);
         return deliveries.takeMicros();
     }
 
+    private void awaitConsumed(int records) {
+        Waiting.untilNo(DELIVERY_TIMEOUT, DELIVERY_CHECK, () -> deliveries.missingOf(records));
+    }
+
+    long deletedRecords() {
+        return topic.deletedRecords();
+    }
+
+    /** The retention bounds the use of the disk. */
     @Override
     public boolean isFull() {
-        return (long) sent * value.length >= MAX_BYTES;
+        return false;
     }
 
     @Override
     public long check() {
-        topic.checkCount(sent);
+        List<Long> counts = IntStream.range(0, topic.partitions())
+                .mapToObj(acknowledged::get)
+                .toList();
+        topic.checkLogDirs(new RetainedRecords(topic.name(), counts, RETENTION_BYTES)::faultIn);
         return sent;
     }
 

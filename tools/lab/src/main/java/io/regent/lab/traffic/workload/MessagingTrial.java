@@ -20,17 +20,17 @@ final class MessagingTrial implements AutoCloseable {
 
     private static final Duration SHORT_TURN = Duration.ofSeconds(1);
 
-    /** A new topic and new clients run code that was not compiled, and allocate their buffers. */
+    /** The flushes that the highest rate has left behind must not count as the latency of a lower one. */
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
     private final BatchSizes batchSizes = new BatchSizes();
     private final Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+    private final MessagingLoad load;
     private final Sampler sampler;
 
     MessagingTrial(OwnCluster cluster) {
-        sampler = new Sampler(
-                new Servers(cluster.brokerPids()),
-                () -> MessagingLoad.open(cluster, Workload.OPENMESSAGING.writes, batchSizes));
+        load = MessagingLoad.open(cluster, Workload.OPENMESSAGING.writes, batchSizes);
+        sampler = new Sampler(new Servers(cluster.brokerPids()), () -> load);
     }
 
     /** Runs all rates for about this time, so that the clients are compiled before they meet a measured cluster. */
@@ -41,17 +41,19 @@ final class MessagingTrial implements AutoCloseable {
         }
     }
 
-    /** Measures the young cluster, and continues until the compilers are done, or about until the limit. */
+    /**
+     * Measures the young cluster, fills the topic, and continues until the compilers are done, or about until the
+     * limit. The topic is filled whatever the limit is.
+     */
     void warmUp(Duration limit) {
         long startNanos = System.nanoTime();
         if (limit.isPositive()) {
             Sample young = measured(Collections.min(List.of(limit, YOUTH)), YOUNG_PACE);
             figures.put(Figure.YOUNG_P99, young.latencyMicros(99, YOUNG_PACE));
         }
+        load.fill();
         if (limit.compareTo(YOUTH.plus(SETTLING)) > 0) {
             sampler.repeatUntilCompiled(limit.minus(SETTLING).minusNanos(System.nanoTime() - startNanos), this::turn);
-            // Otherwise the kernel would write the gigabytes of the warm-up to the disk while latencies are measured.
-            sampler.replaceLoad();
             sampler.sample(SETTLING, PACE);
         }
         figures.put(Figure.WARM_UP, (System.nanoTime() - startNanos) / 1e9);
@@ -76,7 +78,11 @@ final class MessagingTrial implements AutoCloseable {
         paced.usage().busyPercent().ifPresent(percent -> figures.put(Figure.PACED_BUSY, percent));
 
         batchSizes.reset();
+        long deletedBefore = load.deletedRecords();
         Sample full = measured(time, Driver.UNPACED);
+        figures.put(
+                Figure.DELETED,
+                100.0 * (load.deletedRecords() - deletedBefore) / full.tally().units());
         figures.put(Figure.THROUGHPUT, full.perSecond());
         figures.put(Figure.CPU, full.cpuMicros());
         figures.put(Figure.LOAD_CPU, full.ownMicros());

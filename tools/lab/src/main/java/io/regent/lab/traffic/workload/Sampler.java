@@ -49,7 +49,7 @@ final class Sampler implements AutoCloseable {
         return servers.compilerMs().isPresent();
     }
 
-    void replaceLoad() {
+    private void replaceLoad() {
         checked += load.check();
         load.delete();
         load = loads.get();

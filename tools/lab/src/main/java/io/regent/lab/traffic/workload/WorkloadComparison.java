@@ -14,6 +14,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,7 +118,10 @@ public final class WorkloadComparison {
             throw new CommandFailure(String.join("; ", report.failures()));
         }
         out.println((plan.secure ? "All clusters were secured. " : "")
-                + "Everything that was acknowledged is stored on every replica.");
+                + "Everything that was acknowledged is stored on every replica."
+                + (plan.workloads.contains(Workload.OPENMESSAGING)
+                        ? " For openmessaging, this holds within the topic's retention."
+                        : ""));
     }
 
     private boolean hasFloor(Workload workload) {
@@ -137,9 +141,14 @@ public final class WorkloadComparison {
     }
 
     private OwnCluster start(DrilledSystem system, Workload.Setup setup) {
+        return start(system, setup, Map.of());
+    }
+
+    private OwnCluster start(DrilledSystem system, Workload.Setup setup, Map<String, String> furtherSettings) {
+        Map<String, String> settings = new HashMap<>(plan.settings);
+        settings.putAll(furtherSettings);
         OwnCluster cluster = system.start(
-                new ClusterShape(
-                        setup.brokers(), 1, 1, false, false, setup.secure() || plan.secure, plan.settings, false),
+                new ClusterShape(setup.brokers(), 1, 1, false, false, setup.secure() || plan.secure, settings, false),
                 out::println);
         out.println("The brokers of " + system.name() + " have the pids "
                 + cluster.brokerPids().stream().map(String::valueOf).collect(Collectors.joining(" ")));
@@ -217,7 +226,7 @@ public final class WorkloadComparison {
 
     private void withMessaging(DrilledSystem system, Consumer<MessagingTrial> action) {
         attempt(system.name() + ": " + Workload.OPENMESSAGING.label(), () -> {
-            try (OwnCluster cluster = start(system, Workload.OPENMESSAGING.setup);
+            try (OwnCluster cluster = start(system, Workload.OPENMESSAGING.setup, MessagingLoad.BROKER_SETTINGS);
                     MessagingTrial trial = new MessagingTrial(cluster)) {
                 action.accept(trial);
             }

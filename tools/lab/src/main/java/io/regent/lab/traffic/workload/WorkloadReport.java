@@ -123,7 +123,7 @@ final class WorkloadReport {
         double ratio = switch (figure) {
             case THROUGHPUT, YOUNG_THROUGHPUT -> own / other;
             case CPU, LOW_PACE_P50, LOW_PACE_P99, P50, P99, YOUNG_CPU, YOUNG_P99, IDLE_CPU, RESIDENT -> other / own;
-            case LOAD_CPU, BATCH_RECORDS, BUSY, PACED_BUSY, PAUSES, PACED_PAUSES, WARM_UP, COMPILERS, STORED ->
+            case LOAD_CPU, BATCH_RECORDS, DELETED, BUSY, PACED_BUSY, PAUSES, PACED_PAUSES, WARM_UP, COMPILERS, STORED ->
                 Double.NaN;
         };
         return Double.isFinite(own) && Double.isFinite(ratio) ? Optional.of(ratio) : Optional.empty();

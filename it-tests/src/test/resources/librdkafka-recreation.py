@@ -1,4 +1,4 @@
-"""Deletes and creates a topic under a producer and three consumers, and prints how many new records each consumer reads.
+"""Deletes and creates a topic under a producer and three consumers, and prints how many new records each one reads.
 
 Arguments: the bootstrap servers, the topic, and the seconds that each step may take.
 """

@@ -153,22 +153,24 @@ class ZnodeAclTest {
     void regentsZnodesFromBeforeAreSecuredAndForeignReportsDeleted() throws Exception {
         start(1, LOGIN);
         String witness = CHROOT + SilenceZnodes.witnessPath(1);
+        String alive = CHROOT + SilenceZnodes.alivePath(1);
         await().atMost(LIMIT)
                 .until(() -> acls(owner, CHROOT + "/regent")
                         .keySet()
-                        .containsAll(Set.of(witness, CHROOT + "/regent/brokers")));
+                        .containsAll(Set.of(witness, alive, CHROOT + "/regent/brokers")));
         assertThat(acls(owner, CHROOT).values()).containsOnly(OPEN);
         String foreign = anonymous.create().withACL(Ids.READ_ACL_UNSAFE).forPath(CHROOT + SilenceZnodes.witnessPath(9));
 
         start(2, SECURE);
 
-        await().atMost(LIMIT).until(() -> owner.checkExists().forPath(witness) != null);
+        await().atMost(LIMIT)
+                .until(() -> acls(owner, CHROOT + "/regent").keySet().containsAll(Set.of(witness, alive)));
         Map<String, String> acls = acls(owner, CHROOT + "/regent");
         // The first node still creates its own reports and records with an open ACL.
-        acls.remove(witness);
+        acls.keySet().removeAll(Set.of(witness, alive));
         acls.keySet().removeIf(path -> path.matches(CHROOT + SilenceDayZnode.PARENT + "(/.*_1)?"));
-        assertThat(acls).doesNotContainKey(foreign);
-        assertThat(acls.values()).containsOnly(READABLE);
+        assertThat(acls).doesNotContainKey(foreign).containsKey(CHROOT + "/regent/brokers");
+        acls.forEach((path, acl) -> assertThat(acl).as(path).isEqualTo(READABLE));
         assertThatThrownBy(() -> anonymous.create().forPath(foreign)).isInstanceOf(NoAuthException.class);
     }
 

@@ -55,9 +55,10 @@ class RecreatedTopicTest {
     @Test
     void aRunningConsumerReadsEachNewTopicFromItsStart() throws Exception {
         try (KafkaConsumer<String, String> consumer = subscribe("orders")) {
-            for (int count : List.of(10, 30, 50)) {
-                assertReads(consumer, createAndWrite("orders", count));
+            assertReads(consumer, createAndWrite("orders", 10));
+            for (int count : List.of(30, 50)) {
                 admin.deleteTopics(List.of("orders")).all().get();
+                assertReads(consumer, createAndWrite("orders", count));
             }
         }
     }

@@ -403,7 +403,10 @@ public final class LogLoader {
         recoverFrom(segment, scratch, Optional.of(point));
     }
 
-    /** Keeps rebuilt, unflushed indexes from passing for sealed. A segment that stays longer than its point cannot. */
+    /**
+     * Removes the seal, so that the next start does not trust indexes that are rebuilt but not yet flushed. A segment
+     * that extends beyond its resume point never counts as sealed, and does not need this write.
+     */
     private void unseal(ResumePoint point) throws IOException {
         if (!environment.spaceIn(dir.getParent()).tryWrite(() -> ResumePointFile.unseal(dir, point))) {
             ResumePointFile.withdraw(dir);

@@ -408,7 +408,7 @@ public final class LogMaintenance {
         flushRolled();
         store.flushUnlessRemoved(active);
         if (snapshot.isPresent()) {
-            // A scan could not replace it, because it misses the producers whose records lie below the log start.
+            // A scan cannot replace the snapshot: it misses producers whose records lie below the log start.
             flushSnapshot(snapshot.getAsLong());
         }
         store.flushDirectory();

@@ -7,6 +7,7 @@ import java.util.Locale;
 enum Figure {
     THROUGHPUT("perSecond", "throughput, a second"),
     CPU("cpuMicros", "brokers' processor time for a %s, µs"),
+    PACED_CPU("pacedCpuMicros", "brokers' processor time for a %s%2$s, µs"),
     LOW_PACE_P50("lowPaceP50Micros", "p50%2$s, µs"),
     LOW_PACE_P99("lowPaceP99Micros", "p99%2$s, µs"),
     P50("p50Micros", "p50%2$s, µs"),
@@ -27,7 +28,7 @@ enum Figure {
     COMPILERS("compilerPercent", "compilers' share of the processor time, %%"),
     STORED("storedRecords", "acknowledged records, all found on each replica");
 
-    /** The latency of a system that did not keep up with the pace. */
+    /** The latency or cost of a system that did not keep up with the pace. */
     static final double NOT_SUSTAINED = Double.POSITIVE_INFINITY;
 
     final String key;

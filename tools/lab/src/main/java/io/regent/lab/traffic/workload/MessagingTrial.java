@@ -72,6 +72,7 @@ final class MessagingTrial implements AutoCloseable {
         figures.put(Figure.LOW_PACE_P99, low.latencyMicros(99, LOW_PACE));
 
         Sample paced = measured(time, PACE);
+        figures.put(Figure.PACED_CPU, paced.cpuMicros(PACE));
         figures.put(Figure.P50, paced.latencyMicros(50, PACE));
         figures.put(Figure.P99, paced.latencyMicros(99, PACE));
         figures.put(Figure.PACED_PAUSES, paced.pausedPercent());

@@ -24,6 +24,11 @@ record Sample(Tally tally, Usage usage) {
         return 1e3 * usage.cpuMs() / tally.units();
     }
 
+    /** Returns {@link Figure#NOT_SUSTAINED} if the system fell behind the pace. */
+    double cpuMicros(int pace) {
+        return sustains(pace) ? cpuMicros() : Figure.NOT_SUSTAINED;
+    }
+
     /** The load's processor time for a unit of work. */
     double ownMicros() {
         return 1e3 * usage.ownMs() / tally.units();
@@ -39,7 +44,10 @@ record Sample(Tally tally, Usage usage) {
 
     /** Returns {@link Figure#NOT_SUSTAINED} if the system fell behind the pace. */
     double latencyMicros(int percentile, int pace) {
-        boolean sustained = 1e9 * tally.requests() / tally.nanos() >= SUSTAINED_SHARE * pace;
-        return sustained ? tally.micros().getValueAtPercentile(percentile) : Figure.NOT_SUSTAINED;
+        return sustains(pace) ? tally.micros().getValueAtPercentile(percentile) : Figure.NOT_SUSTAINED;
+    }
+
+    private boolean sustains(int pace) {
+        return 1e9 * tally.requests() / tally.nanos() >= SUSTAINED_SHARE * pace;
     }
 }

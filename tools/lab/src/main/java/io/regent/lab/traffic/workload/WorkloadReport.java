@@ -122,7 +122,8 @@ final class WorkloadReport {
         double other = kafka.flatMap(name -> value(workload, name, figure)).orElse(Double.NaN);
         double ratio = switch (figure) {
             case THROUGHPUT, YOUNG_THROUGHPUT -> own / other;
-            case CPU, LOW_PACE_P50, LOW_PACE_P99, P50, P99, YOUNG_CPU, YOUNG_P99, IDLE_CPU, RESIDENT -> other / own;
+            case CPU, PACED_CPU, LOW_PACE_P50, LOW_PACE_P99, P50, P99, YOUNG_CPU, YOUNG_P99, IDLE_CPU, RESIDENT ->
+                other / own;
             case LOAD_CPU, BATCH_RECORDS, DELETED, BUSY, PACED_BUSY, PAUSES, PACED_PAUSES, WARM_UP, COMPILERS, STORED ->
                 Double.NaN;
         };

@@ -40,6 +40,17 @@ class WorkloadReportTest {
     }
 
     @Test
+    void theCostAtAnEqualRateFollowsTheCostAtTheHighestRate() {
+        report.add(Workload.OPENMESSAGING, "Regent", Map.of(Figure.CPU, 25.0, Figure.PACED_CPU, 150.0));
+        report.add(Workload.OPENMESSAGING, "Kafka", Map.of(Figure.CPU, 30.0, Figure.PACED_CPU, 300.0));
+
+        assertThat(ReportText.cells(whole()))
+                .containsSequence(
+                        "brokers' processor time for a record, µs|25|30|-|1.20",
+                        "brokers' processor time for a record at 5,000 records a second, µs|150|300|-|2.00");
+    }
+
+    @Test
     void aPaceThatWasNotSustainedGivesNoLatencyAndNoRatio() throws IOException {
         report.add(Workload.SMALL_3, "Regent", Map.of(Figure.P99, 800.0));
         report.add(Workload.SMALL_3, "Kafka", Map.of(Figure.P99, Figure.NOT_SUSTAINED));

@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Serves the heartbeats and descriptions of consumer and streams groups, and refuses share groups. Each of its two keys
  * routes several requests: see {@link Kafka4Api}.
  *
- * <p>Any request thread may call it; the coordinator's threads send the responses.
+ * <p>Any request thread may call it; the thread that runs the group's event sends the response.
  */
 public record ModernGroupsHandler(GroupRequests groups, FeatureGate features, StreamsTopicCreation creation) {
     public void register(ApiRouter.Builder router) {

@@ -44,7 +44,7 @@ public final class ApiRouter implements RequestHandler {
 
     @Override
     public boolean isQuick(ApiKeys key) {
-        return key == ApiKeys.PRODUCE || key == ApiKeys.FETCH;
+        return key == ApiKeys.PRODUCE || key == ApiKeys.FETCH || key == ApiKeys.CONSUMER_GROUP_HEARTBEAT;
     }
 
     /** A request whose api key has no handler closes the connection, as Kafka does with keys it has not enabled. */

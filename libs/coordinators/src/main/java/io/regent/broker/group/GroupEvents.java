@@ -1,18 +1,14 @@
 package io.regent.broker.group;
 
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorEvent;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorEventProcessor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the events of one partition sequentially on the coordinator's threads. Any thread may submit. */
-record GroupEvents(TopicPartition partition, CoordinatorEventProcessor processor) {
+/** Runs the events of one partition sequentially. Any thread may submit. */
+record GroupEvents(TopicPartition partition, Processor processor) {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEvents.class);
 
     /** Submits an event that no request waits for. A failure is logged. */
@@ -26,28 +22,44 @@ record GroupEvents(TopicPartition partition, CoordinatorEventProcessor processor
 
     /** @param onFailure receives what {@code work} throws, or COORDINATOR_NOT_AVAILABLE if the processor is closed */
     void submit(Runnable work, Consumer<Throwable> onFailure) {
-        try {
-            processor.enqueueLast(new Event(partition, work, onFailure, Time.SYSTEM.milliseconds()));
-        } catch (RejectedExecutionException closed) {
-            onFailure.accept(Errors.COORDINATOR_NOT_AVAILABLE.exception());
-        }
+        submit(work, onFailure, false);
     }
 
-    private record Event(TopicPartition key, Runnable work, Consumer<Throwable> onFailure, long createdTimeMs)
-            implements CoordinatorEvent {
-        @Override
-        public void run() {
+    /** @param mayRunHere see {@link Processor#submit} */
+    void submit(Runnable work, Consumer<Throwable> onFailure, boolean mayRunHere) {
+        processor.submit(new Event(partition, work, onFailure), mayRunHere);
+    }
+
+    /** Runs or rejects each event once, and runs those of a partition in the order of their submission. */
+    interface Processor {
+        /**
+         * @param mayRunHere whether the calling thread may run it. That thread must hold no lock, and may block on a
+         *     disk
+         */
+        void submit(Event event, boolean mayRunHere);
+    }
+
+    /** No method throws, so an event cannot end the thread that runs it. */
+    record Event(TopicPartition partition, Runnable work, Consumer<Throwable> onFailure) {
+        void run() {
             try {
                 work.run();
             } catch (Throwable failure) {
-                onFailure.accept(failure);
+                fail(failure);
             }
         }
 
-        /** Called instead of {@link #run} when the event processor is closed. */
-        @Override
-        public void complete(Throwable rejection) {
-            onFailure.accept(Errors.COORDINATOR_NOT_AVAILABLE.exception());
+        /** Called instead of {@link #run} when the processor is closed. */
+        void reject() {
+            fail(Errors.COORDINATOR_NOT_AVAILABLE.exception());
+        }
+
+        private void fail(Throwable failure) {
+            try {
+                onFailure.accept(failure);
+            } catch (Throwable e) {
+                LOG.error("The group coordinator failed to report the failure of an event for {}", partition, e);
+            }
         }
     }
 }

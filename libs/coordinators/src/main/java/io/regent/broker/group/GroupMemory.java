@@ -1,5 +1,6 @@
 package io.regent.broker.group;
 
+import com.google.common.collect.Iterables;
 import io.regent.broker.budget.StateBudget;
 import io.regent.broker.group.settings.GroupKeys;
 import io.regent.kafka4.common.errors.ApiException;
@@ -75,6 +76,9 @@ final class GroupMemory {
      * replace a member whose session has yet to end.
      */
     Optional<ApiException> refusalOf(String group, List<CoordinatorRecord> changes) {
+        if (!Iterables.any(changes, GroupRecords::isChosenByClient)) {
+            return Optional.empty();
+        }
         // Count only the last record of each key: a returning static member's record is written twice.
         Map<ApiMessage, CoordinatorRecord> last = new HashMap<>();
         changes.forEach(change -> last.put(change.key(), change));

@@ -43,7 +43,6 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorEventProcessor;
 import org.apache.kafka.coordinator.group.runtime.CoordinatorRuntime.CoordinatorState;
 import org.apache.kafka.server.util.FutureUtils;
 import org.apache.kafka.server.util.timer.Timer;
@@ -89,7 +88,7 @@ final class GroupPartition {
             GroupCoordinatorConfig config,
             short requiredAcks,
             OffsetsTopic partitions,
-            CoordinatorEventProcessor events,
+            GroupEvents.Processor events,
             Timer timer,
             ExpiryClock clock,
             GroupMetrics groupMetrics,
@@ -363,12 +362,20 @@ final class GroupPartition {
      */
     <T> CompletableFuture<T> change(
             String group, Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> change) {
-        return write(() -> {
+        return change(group, false, change);
+    }
+
+    /** @param mayRunHere see {@link GroupEvents.Processor#submit} */
+    <T> CompletableFuture<T> change(
+            String group,
+            boolean mayRunHere,
+            Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> change) {
+        return request(mayRunHere, future -> {
             if (!hasTopics() && !environment.topics().isComplete(AssignedPartitions.NONE)) {
                 throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
             }
             updateTopics();
-            return writer.change(group, () -> change.apply(groups));
+            FutureUtils.chainFuture(writer.change(group, () -> change.apply(groups)), future);
         });
     }
 
@@ -573,6 +580,10 @@ final class GroupPartition {
     }
 
     private <T> CompletableFuture<T> request(Consumer<CompletableFuture<T>> work) {
+        return request(false, work);
+    }
+
+    private <T> CompletableFuture<T> request(boolean mayRunHere, Consumer<CompletableFuture<T>> work) {
         CompletableFuture<T> future = new CompletableFuture<>();
         events.submit(
                 () -> {
@@ -581,7 +592,8 @@ final class GroupPartition {
                     memory().measureIfMuchChanged();
                     work.accept(future);
                 },
-                future::completeExceptionally);
+                future::completeExceptionally,
+                mayRunHere);
         return future;
     }
 

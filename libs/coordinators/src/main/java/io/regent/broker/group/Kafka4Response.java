@@ -13,11 +13,11 @@ import io.regent.kafka4.common.protocol.Errors;
 import io.regent.kafka4.common.protocol.ObjectSerializationCache;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ResponseHeader;
 
@@ -86,7 +86,9 @@ public final class Kafka4Response extends AbstractResponse {
     }
 
     private <E> Map<E, Integer> counts(Function<Short, E> errorOf) {
-        return errorCodes.stream().collect(Collectors.toMap(errorOf, code -> 1, Integer::sum));
+        Map<E, Integer> counts = new HashMap<>();
+        errorCodes.forEach(code -> counts.merge(errorOf.apply(code), 1, Integer::sum));
+        return counts;
     }
 
     @Override

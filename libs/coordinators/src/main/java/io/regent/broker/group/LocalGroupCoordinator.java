@@ -37,13 +37,9 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.ExponentialBackoff;
-import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorEvent;
-import org.apache.kafka.coordinator.group.runtime.EventAccumulator;
-import org.apache.kafka.coordinator.group.runtime.MultiThreadedEventProcessor;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.Timer;
 import org.slf4j.Logger;
@@ -76,7 +72,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
     private final GroupMetrics groupMetrics;
     private final RuntimeMetrics runtimeMetrics;
     private final Timer timer;
-    private final MultiThreadedEventProcessor events;
+    private final GroupEventThreads events;
     private final GroupPartition.Environment environment;
     /** Runs one load at a time, as Kafka does, since each needs a buffer and much of a disk's throughput. */
     private final ScheduledThreadPoolExecutor loads = newLoads();
@@ -123,13 +119,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         this.groupMetrics = new GroupMetrics(registry, metrics);
         this.runtimeMetrics = new RuntimeMetrics(metrics, Time.SYSTEM);
         this.background = newBackground(config.getInt(GroupKeys.BACKGROUND_THREADS), runtimeMetrics);
-        this.events = new MultiThreadedEventProcessor(
-                new LogContext("[GroupCoordinator id=" + brokerId + "] "),
-                "group-coordinator-event-processor-",
-                threads(config),
-                Time.SYSTEM,
-                runtimeMetrics,
-                new PatientEvents(threads(config), runtimeMetrics));
+        this.events = new GroupEventThreads(threads(config), runtimeMetrics);
         this.environment = new GroupPartition.Environment(
                 this.config,
                 config.getShort(REQUIRED_ACKS),
@@ -146,28 +136,6 @@ public final class LocalGroupCoordinator implements AutoCloseable {
                 ClassicMemory.newBudget(config.getLong(StateBudget.MAX_BYTES)),
                 background);
         context.addListener(() -> partitions().forEach(GroupPartition::topicsChanged));
-    }
-
-    /** An event queue with a longer poll. Kafka's threads would wake every 300 ms only to record that they are idle. */
-    private static final class PatientEvents extends EventAccumulator<TopicPartition, CoordinatorEvent> {
-        /** The timeout of a poll. It is short compared with the 30 s windows of the idle metric. */
-        private static final long WAIT_MS = 3_000;
-
-        private final int threads;
-        private final RuntimeMetrics metrics;
-
-        PatientEvents(int threads, RuntimeMetrics metrics) {
-            this.threads = threads;
-            this.metrics = metrics;
-        }
-
-        @Override
-        public CoordinatorEvent poll(long timeout, TimeUnit unit) {
-            long startMs = metrics.nowMs();
-            CoordinatorEvent event = super.poll(timeout == 0 ? 0 : WAIT_MS, TimeUnit.MILLISECONDS);
-            metrics.recordIdleSince(startMs, threads);
-            return event;
-        }
     }
 
     private static StateBudget newBudget(long configuredBytes, GroupMetrics metrics) {

@@ -22,7 +22,10 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Serves a client's heartbeats for consumer groups (KIP-848) and streams groups (KIP-1071). Any thread may call it. */
+/**
+ * Serves a client's heartbeats for consumer groups (KIP-848) and streams groups (KIP-1071). The calling thread may run
+ * the heartbeat and its append itself, so it must hold no lock.
+ */
 public record ModernGroupHeartbeats(GroupRequests groups, FeatureGate features, GroupClient client) {
     /** The future never fails: errors are codes in the response. */
     public CompletableFuture<Kafka4Response> serve(Kafka4Request request) {
@@ -80,15 +83,17 @@ public record ModernGroupHeartbeats(GroupRequests groups, FeatureGate features, 
             String groupId,
             int memberEpoch,
             Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> heartbeat) {
-        return features.require(feature, () -> sender(groupId))
-                .thenCompose(enabled -> groups.partitionOf(groupId))
-                .thenCompose(partition -> partition.change(groupId, shard -> {
-                    if (memberEpoch == HeartbeatChecks.JOINING) {
-                        features.checkJoin(feature);
-                        partition.admitModernMember(groupId, client.context());
-                    }
-                    return heartbeat.apply(shard);
-                }));
+        CompletableFuture<GroupPartition> found =
+                features.require(feature, () -> sender(groupId)).thenCompose(enabled -> groups.partitionOf(groupId));
+        // After a wait, the thread is no longer the request's own, and may be ZooKeeper's.
+        boolean mayRunHere = found.isDone();
+        return found.thenCompose(partition -> partition.change(groupId, mayRunHere, shard -> {
+            if (memberEpoch == HeartbeatChecks.JOINING) {
+                features.checkJoin(feature);
+                partition.admitModernMember(groupId, client.context());
+            }
+            return heartbeat.apply(shard);
+        }));
     }
 
     private String sender(String groupId) {

@@ -62,10 +62,10 @@ final class RecordHeap {
             case ConsumerGroupRegularExpressionValue matched ->
                 2 * NAME_BYTES * matched.topics().size();
             case ConsumerGroupTargetAssignmentMemberValue target ->
-                ofAssignment(Stream.of(target.topicPartitions()), topic -> topic.partitions());
+                ofAssignment(List.of(target.topicPartitions()), topic -> topic.partitions());
             case ConsumerGroupCurrentMemberAssignmentValue current ->
                 ofAssignment(
-                        Stream.of(current.assignedPartitions(), current.partitionsPendingRevocation()),
+                        List.of(current.assignedPartitions(), current.partitionsPendingRevocation()),
                         topic -> topic.partitions());
             case StreamsGroupMetadataValue unused -> STREAMS_GROUP_BYTES;
             case StreamsGroupMemberMetadataValue member ->
@@ -76,11 +76,11 @@ final class RecordHeap {
                         .sum();
             case StreamsGroupTargetAssignmentMemberValue target ->
                 ofAssignment(
-                        Stream.of(target.activeTasks(), target.standbyTasks(), target.warmupTasks()),
+                        List.of(target.activeTasks(), target.standbyTasks(), target.warmupTasks()),
                         tasks -> tasks.partitions());
             case StreamsGroupCurrentMemberAssignmentValue current ->
                 ofAssignment(
-                        Stream.of(
+                        List.of(
                                 current.activeTasks(),
                                 current.standbyTasks(),
                                 current.warmupTasks(),
@@ -98,11 +98,15 @@ final class RecordHeap {
                 : member.classicMemberMetadata().supportedProtocols().size();
     }
 
-    private static <T> long ofAssignment(Stream<List<T>> topics, Function<T, List<Integer>> partitions) {
-        return topics.flatMap(List::stream)
-                .mapToLong(topic -> ASSIGNED_TOPIC_BYTES
-                        + PARTITION_BYTES * partitions.apply(topic).size())
-                .sum();
+    private static <T> long ofAssignment(List<List<T>> parts, Function<T, List<Integer>> partitions) {
+        long bytes = 0;
+        for (List<T> topics : parts) {
+            for (T topic : topics) {
+                bytes += ASSIGNED_TOPIC_BYTES
+                        + PARTITION_BYTES * partitions.apply(topic).size();
+            }
+        }
+        return bytes;
     }
 
     private static long ofSubtopology(StreamsGroupTopologyValue.Subtopology part) {

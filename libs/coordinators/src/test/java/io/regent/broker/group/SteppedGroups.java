@@ -58,8 +58,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorEvent;
-import org.apache.kafka.coordinator.group.runtime.CoordinatorEventProcessor;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 
@@ -83,7 +81,7 @@ public final class SteppedGroups implements AutoCloseable {
     final LoggedPartitions partitions;
     final FakeTopics topics = new FakeTopics();
     final StateBudget budget;
-    private final Deque<CoordinatorEvent> events = new ArrayDeque<>();
+    private final Deque<GroupEvents.Event> events = new ArrayDeque<>();
     private final List<TimerTask> timeouts = new ArrayList<>();
     final GroupPartition.Environment environment;
     private GroupPartition groups;
@@ -369,22 +367,14 @@ public final class SteppedGroups implements AutoCloseable {
         partitions.close();
     }
 
-    private final class Events implements CoordinatorEventProcessor {
+    private final class Events implements GroupEvents.Processor {
         @Override
-        public void enqueueLast(CoordinatorEvent event) {
+        public void submit(GroupEvents.Event event, boolean mayRunHere) {
             events.add(event);
             if (!eventsWait) {
                 runEvents();
             }
         }
-
-        @Override
-        public void enqueueFirst(CoordinatorEvent event) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void close() {}
     }
 
     private final class Timeouts implements Timer {

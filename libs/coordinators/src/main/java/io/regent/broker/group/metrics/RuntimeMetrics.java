@@ -105,13 +105,6 @@ public final class RuntimeMetrics extends GroupCoordinatorRuntimeMetrics {
         eventProcessing.record((double) durationMs);
     }
 
-    /**
-     * Ignores the value in favor of {@link #recordIdleSince}. Kafka 3.9 rounds each thread's share of a wait down to
-     * whole milliseconds, so threads that get frequent short events would never appear idle.
-     */
-    @Override
-    public void recordThreadIdleTime(long shareMs) {}
-
     /** Records that one of the event threads has waited for an event. */
     public void recordIdleSince(long startMs, int threads) {
         threadIdle.record(msSince(startMs) / threads);

@@ -44,6 +44,9 @@ final class BackgroundFlushes {
     /** How often all logs are searched for busy ones, as long as the broker appends. */
     private static final long BUSY_SEARCH_MS = 750;
 
+    /** Appends of up to this share of {@link Limits#measureBytes} are not worth a search of their own. */
+    private static final int SHARE_OF_TRICKLE = 16;
+
     /** How often all logs are searched for idle ones. */
     private static final long IDLE_SEARCH_MS = 10_000;
 
@@ -149,7 +152,9 @@ final class BackgroundFlushes {
     }
 
     private long nextRoundAtMs() {
-        return environment.appendedBytes().sum() == settledBytes ? sealAtMs : gentleRoundAtMs;
+        boolean isSettled = settledBytes >= 0
+                && environment.appendedBytes().sum() - settledBytes <= limits.measureBytes() / SHARE_OF_TRICKLE;
+        return isSettled ? sealAtMs : gentleRoundAtMs;
     }
 
     /** Only one of the two can take the wake-up, so rounds never overlap. */

@@ -37,6 +37,7 @@ class BackgroundFlushesTest {
             new ProducerStateManagerConfig(86_400_000, false),
             LogFixture.silent());
     private final List<PartitionLog> logs = new ArrayList<>();
+    private int searches;
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
@@ -48,7 +49,7 @@ class BackgroundFlushesTest {
                     environment,
                     Optional.empty()));
         }
-        new BackgroundFlushes(LIMITS, environment, environment.writesIn(directory.toString()), () -> logs, () -> {})
+        new BackgroundFlushes(LIMITS, environment, environment.writesIn(directory.toString()), this::search, () -> {})
                 .start();
         appendToEach(3_000);
         advance(50);
@@ -91,6 +92,25 @@ class BackgroundFlushesTest {
 
         assertThat(unflushedLogsAfter(50)).isEqualTo(3);
         assertThat(logs.getFirst().maintenance().unflushedBytes()).isZero();
+    }
+
+    @Test
+    void smallAppendsCauseASearchOfAllLogsOnlyWhenTheyAddUp() {
+        List.of(750, 250, 250, 250).forEach(this::advance);
+        searches = 0;
+
+        LogFixture.append(logs.getFirst(), "v".repeat(600));
+        advance(750);
+        assertThat(searches).isZero();
+
+        LogFixture.append(logs.getFirst(), "v".repeat(600));
+        advance(750);
+        assertThat(searches).isOne();
+    }
+
+    private List<PartitionLog> search() {
+        searches++;
+        return logs;
     }
 
     private void appendToEach(int bytes) {

@@ -48,7 +48,7 @@ public final class KeysWithoutEffect {
                     "group.coordinator.append.linger.ms",
                     "group.coordinator.cached.buffer.max.bytes"),
             new Group(
-                    "assignors run on the coordinator's threads, as in Kafka 4.4",
+                    "assignors run as part of a heartbeat, as in Kafka 4.4",
                     "group.consumer.assignor.offload.enable",
                     "group.streams.assignor.offload.enable"),
             new Group("descriptions of topologies are not stored", "group.streams.topology.description.plugin.class"),

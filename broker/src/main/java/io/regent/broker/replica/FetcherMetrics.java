@@ -36,6 +36,7 @@ public final class FetcherMetrics implements AutoCloseable {
     private volatile Map<TopicPartition, Long> lags = Map.of();
     private volatile Optional<Meter> requests = Optional.empty();
     private volatile long failedPartitions;
+    private Optional<Meter> bytes = Optional.empty();
     private Set<TopicPartition> seenBefore = Set.of();
     private long newRequests;
     private long newBytes;
@@ -66,9 +67,12 @@ public final class FetcherMetrics implements AutoCloseable {
         if (shown.computeIfAbsent(name, free -> this) != this) {
             return;
         }
-        requests = Optional.of(stats.newMeter(REQUESTS, "requests", TimeUnit.SECONDS, tags));
+        if (requests.isEmpty()) {
+            requests = Optional.of(stats.newMeter(REQUESTS, "requests", TimeUnit.SECONDS, tags));
+            bytes = Optional.of(stats.newMeter(BYTES, "bytes", TimeUnit.SECONDS, tags));
+        }
         requests.orElseThrow().mark(newRequests);
-        stats.newMeter(BYTES, "bytes", TimeUnit.SECONDS, tags).mark(newBytes);
+        bytes.orElseThrow().mark(newBytes);
         newRequests = 0;
         newBytes = 0;
         failedPartitions = failed;

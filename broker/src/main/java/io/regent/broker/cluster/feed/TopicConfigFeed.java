@@ -206,8 +206,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
     @Override
     public Optional<Set<String>> names() {
         return Optional.of(
-                Stream.concat(logs.allLogs().stream().map(log -> log.topicPartition()), logs.tiered().stream())
-                        .map(TopicPartition::topic)
+                Stream.concat(logs.topics().stream(), logs.tiered().stream().map(TopicPartition::topic))
                         .collect(Collectors.toSet()));
     }
 

@@ -104,8 +104,10 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
             if (abandoned || (pending == null && durable && needed.equals(stored))) {
                 return;
             }
+            // A flush may be storing the pending list at this moment.
+            boolean onlyAdds = beginsWith(needed, stored) && (pending == null || beginsWith(needed, pending));
             pending = List.copyOf(needed);
-            if (scheduled) {
+            if (scheduled || onlyAdds) {
                 return;
             }
             scheduled = true;
@@ -118,7 +120,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         synchronized (writing) {
             synchronized (this) {
                 scheduled = false;
-                if (pending == null || Collections.indexOfSubList(pending, stored) == 0) {
+                if (pending == null || beginsWith(pending, stored)) {
                     return;
                 }
                 truncated = !continues(pending, stored.getLast());
@@ -126,6 +128,10 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         }
         // Truncations go first. If Kafka recovers this log, it adds the missing epochs, but keeps the removed ones.
         environment.pacedWrites().submit(backgroundWrite, truncated);
+    }
+
+    private static boolean beginsWith(List<EpochEntry> epochs, List<EpochEntry> first) {
+        return Collections.indexOfSubList(epochs, first) == 0;
     }
 
     /** Whether the list has the entry or a later epoch at its offset, or the log start has passed the entry. */
@@ -159,9 +165,10 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     /**
      * Writes the pending list of epochs, if any, and returns when it is on disk.
      *
+     * @return whether this call has flushed the log's directory
      * @throws org.apache.kafka.common.errors.KafkaStorageException when the disk fails; the list stays pending
      */
-    void flushPending() {
+    boolean flushPending() {
         synchronized (writing) {
             List<EpochEntry> newest;
             synchronized (this) {
@@ -170,8 +177,9 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
             }
             // Kafka's writeIfDirExists would also ignore a file that cannot be created, as on a full disk.
             if (newest == null || !dir.exists()) {
-                return;
+                return false;
             }
+            boolean flushes = !durable || !newest.equals(stored);
             if (!newest.equals(stored)) {
                 target.accept(newest);
                 stored = newest;
@@ -188,6 +196,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
                     pending = null;
                 }
             }
+            return flushes;
         }
     }
 

@@ -124,9 +124,13 @@ final class LogEpochs extends LeaderEpochFileCache {
         newest = latestEntry().orElse(null);
     }
 
-    /** Returns when all epochs are on disk. The recovery point must not pass records whose epoch is not. */
-    void flushPending() {
-        checkpoint.flushPending();
+    /**
+     * Returns when all epochs are on disk. The recovery point must not pass records whose epoch is not.
+     *
+     * @return whether this call has flushed the log's directory
+     */
+    boolean flushPending() {
+        return checkpoint.flushPending();
     }
 
     /** Records that the file was flushed, although the log was not closed cleanly. */

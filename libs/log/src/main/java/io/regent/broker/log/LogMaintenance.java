@@ -31,6 +31,7 @@ public final class LogMaintenance {
 
     private static final long FIRST_IDLE_MS = 30_000;
     private static final long MAX_IDLE_MS = 3_600_000;
+    private static final int SHORT_SCAN_BYTES = 32 * 1024;
 
     private final Object lock;
     private final SegmentStore store;
@@ -387,6 +388,7 @@ public final class LogMaintenance {
     private ResumePoints.Draft sealActive() throws IOException {
         LogSegment active;
         OptionalLong snapshot;
+        boolean isReplaceable;
         ResumePoints.Draft draft;
         int truncations;
         synchronized (lock) {
@@ -401,18 +403,19 @@ public final class LogMaintenance {
                 // A start after a clean shutdown would conclude that the log has no producers.
                 throw store.space().full();
             }
+            isReplaceable = shortScanFindsProducers();
             draft = resumePoints.draft(true);
             truncations = store.truncations();
             idleMs = Math.min(2 * idleMs, MAX_IDLE_MS);
         }
         flushRolled();
         store.flushUnlessRemoved(active);
-        if (snapshot.isPresent()) {
-            // A scan cannot replace the snapshot: it misses producers whose records lie below the log start.
+        if (snapshot.isPresent() && !isReplaceable) {
             flushSnapshot(snapshot.getAsLong());
         }
-        store.flushDirectory();
-        epochs.flushPending();
+        if (!epochs.flushPending()) {
+            store.flushDirectory();
+        }
         synchronized (lock) {
             if (store.truncations() == truncations) {
                 store.markFlushed(draft.offset());
@@ -420,6 +423,15 @@ public final class LogMaintenance {
             }
         }
         return draft;
+    }
+
+    /**
+     * Whether a start can do without the newest snapshot, whose checksum reveals damage. A scan misses the producers
+     * whose records were compacted or lie below the log start.
+     */
+    private boolean shortScanFindsProducers() {
+        boolean hasAllRecords = store.active().baseOffset() == 0 && watermarks.logStartOffset() == 0;
+        return store.active().size() < SHORT_SCAN_BYTES && (hasAllRecords || producers.isEmpty());
     }
 
     /** Renames a log that is to be deleted. */

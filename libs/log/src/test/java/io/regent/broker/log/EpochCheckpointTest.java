@@ -48,6 +48,7 @@ class EpochCheckpointTest {
         log.assignEpochStartOffset(EPOCH + 1, 1);
 
         assertThat(log.latestEpoch()).hasValue(EPOCH + 1);
+        assertThat(fixture.scheduler.delaysMs("leader-epochs-" + fixture.dir.getName())).isEmpty();
         fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
         assertThat(onDisk()).isEmpty();
         log.flush();

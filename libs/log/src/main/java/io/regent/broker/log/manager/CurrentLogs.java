@@ -37,6 +37,10 @@ final class CurrentLogs {
         return List.copyOf(logs.values());
     }
 
+    synchronized List<String> topics() {
+        return List.copyOf(byTopic.keySet());
+    }
+
     synchronized List<PartitionLog> of(String topic) {
         return List.copyOf(byTopic.getOrDefault(topic, Set.of()));
     }

@@ -262,6 +262,11 @@ public final class LogManager implements AutoCloseable {
         return logs.all();
     }
 
+    /** The topics that have an open log. */
+    public List<String> topics() {
+        return logs.topics();
+    }
+
     public DiskReserve reserve() {
         return reserve;
     }
@@ -624,7 +629,7 @@ public final class LogManager implements AutoCloseable {
                 new CleanShutdown(
                         latest >= 0 ? latest : previousBrokerEpoch,
                         settings.logDirs().size()),
-                settings.recoveryThreadsPerDir());
+                settings.closingThreadsPerDir());
         logs.all().forEach(log -> logs.remove(log.topicPartition()));
     }
 }

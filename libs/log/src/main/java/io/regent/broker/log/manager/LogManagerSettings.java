@@ -19,15 +19,19 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
  *
  * @param logDirs the entries of log.dirs; none on a node that stores nothing, where no log can be made
  * @param recoveryThreadsPerDir num.recovery.threads.per.data.dir if it is set, and otherwise the number of cores
+ * @param closingThreadsPerDir the same setting, with a higher default on small machines
  * @param defaultLogConfig what a topic without its own configuration gets
  */
 public record LogManagerSettings(
         List<File> logDirs,
         int recoveryThreadsPerDir,
+        int closingThreadsPerDir,
         LogConfig defaultLogConfig,
         Intervals intervals,
         Producers producers,
         CleanerConfig cleaner) {
+    /** Closing mostly waits for flushes, and a disk serves concurrent ones together. */
+    private static final int MIN_CLOSING_THREADS = 8;
 
     /** How often the periodic tasks run, in ms; the first time after {@code initialDelayMs}. */
     public record Intervals(
@@ -60,7 +64,8 @@ public record LogManagerSettings(
                 LogDirList.of(config).stream()
                         .map(dir -> dir.toAbsolutePath().toFile())
                         .toList(),
-                recoveryThreads(config),
+                threadsPerDir(config, 1),
+                threadsPerDir(config, MIN_CLOSING_THREADS),
                 new LogConfig(TopicDefaults.of(config)),
                 new Intervals(
                         config.getLong(ServerLogConfigs.LOG_INITIAL_TASK_DELAY_MS_CONFIG),
@@ -79,7 +84,7 @@ public record LogManagerSettings(
     /** Returns these settings without log directories, for a node that stores no partitions. */
     public LogManagerSettings withoutLogDirs() {
         return new LogManagerSettings(
-                List.of(), recoveryThreadsPerDir, defaultLogConfig, intervals, producers, cleaner);
+                List.of(), recoveryThreadsPerDir, closingThreadsPerDir, defaultLogConfig, intervals, producers, cleaner);
     }
 
     /** A topic's configuration: its own settings over the broker's defaults. */
@@ -87,12 +92,12 @@ public record LogManagerSettings(
         return LogConfig.fromProps(defaultLogConfig.originals(), TopicOverrides.usable(overrides, Optional.empty()));
     }
 
-    private static int recoveryThreads(AbstractConfig config) {
+    private static int threadsPerDir(AbstractConfig config, int minDefault) {
         String key = ServerLogConfigs.NUM_RECOVERY_THREADS_PER_DATA_DIR_CONFIG;
         int configured = config.getInt(key);
         return config.originals().containsKey(key)
                 ? configured
-                : Runtime.getRuntime().availableProcessors();
+                : Math.max(minDefault, Runtime.getRuntime().availableProcessors());
     }
 
     private static CleanerConfig cleaner(AbstractConfig config) {

@@ -13,6 +13,12 @@ class LogManagerSettingsTest {
     }
 
     @Test
+    void closingUsesAtLeastEightThreadsUnlessTheyAreSet() {
+        assertThat(settings(Map.of()).closingThreadsPerDir()).isGreaterThanOrEqualTo(8);
+        assertThat(settings(Map.of("num.recovery.threads.per.data.dir", "1")).closingThreadsPerDir()).isOne();
+    }
+
+    @Test
     void recoveryUsesAllCoresUnlessTheThreadsAreSet() {
         assertThat(settings(Map.of()).recoveryThreadsPerDir())
                 .isEqualTo(Runtime.getRuntime().availableProcessors());

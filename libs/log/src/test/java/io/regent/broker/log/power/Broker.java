@@ -52,6 +52,7 @@ final class Broker {
                 new LogManagerSettings(
                         dirs,
                         1,
+                        1,
                         DEFAULTS.defaultLogConfig(),
                         DEFAULTS.intervals(),
                         DEFAULTS.producers(),

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Properties;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +67,31 @@ class FlushCountTest implements FileCalls.Listener {
 
         assertThat(flushesForRecord(100, 2)).containsOnlyOnce(".log");
         assertThat(flushesForRecord(100, 2)).isEmpty();
+    }
+
+    @Test
+    void aStopFlushesTheDirectoryOnceAndNoSnapshotThatAShortScanReplaces() {
+        appendIdempotent();
+
+        FileCalls.during(broker.log()::close, this);
+
+        assertThat(flushed).containsExactly(".log", ".index", ".timeindex", "leader-epoch-checkpoint.tmp", "t-0");
+    }
+
+    @Test
+    void aStopFlushesTheSnapshotOfAProducerWhoseRecordsAreDeleted() {
+        appendIdempotent();
+        LogFixture.append(broker.log(), LogFixture.batch("kept"));
+        broker.log().updateHighWatermark(2);
+        broker.log().maybeIncrementLogStartOffset(1, LogStartOffsetIncrementReason.ClientRecordDeletion);
+
+        FileCalls.during(broker.log()::close, this);
+
+        assertThat(flushed).contains(".snapshot");
+    }
+
+    private void appendIdempotent() {
+        LogFixture.append(broker.log(), LogFixture.idempotent(7, 0, 0, new SimpleRecord(1, new byte[1])));
     }
 
     /** The names, without offsets, of the log's files that are flushed for the record and in the following hours. */

@@ -48,7 +48,8 @@ class EpochCheckpointTest {
         log.assignEpochStartOffset(EPOCH + 1, 1);
 
         assertThat(log.latestEpoch()).hasValue(EPOCH + 1);
-        assertThat(fixture.scheduler.delaysMs("leader-epochs-" + fixture.dir.getName())).isEmpty();
+        assertThat(fixture.scheduler.delaysMs("leader-epochs-" + fixture.dir.getName()))
+                .isEmpty();
         fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
         assertThat(onDisk()).isEmpty();
         log.flush();

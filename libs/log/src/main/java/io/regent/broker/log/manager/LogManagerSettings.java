@@ -84,7 +84,13 @@ public record LogManagerSettings(
     /** Returns these settings without log directories, for a node that stores no partitions. */
     public LogManagerSettings withoutLogDirs() {
         return new LogManagerSettings(
-                List.of(), recoveryThreadsPerDir, closingThreadsPerDir, defaultLogConfig, intervals, producers, cleaner);
+                List.of(),
+                recoveryThreadsPerDir,
+                closingThreadsPerDir,
+                defaultLogConfig,
+                intervals,
+                producers,
+                cleaner);
     }
 
     /** A topic's configuration: its own settings over the broker's defaults. */

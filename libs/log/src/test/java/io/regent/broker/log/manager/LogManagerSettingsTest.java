@@ -15,7 +15,8 @@ class LogManagerSettingsTest {
     @Test
     void closingUsesAtLeastEightThreadsUnlessTheyAreSet() {
         assertThat(settings(Map.of()).closingThreadsPerDir()).isGreaterThanOrEqualTo(8);
-        assertThat(settings(Map.of("num.recovery.threads.per.data.dir", "1")).closingThreadsPerDir()).isOne();
+        assertThat(settings(Map.of("num.recovery.threads.per.data.dir", "1")).closingThreadsPerDir())
+                .isOne();
     }
 
     @Test

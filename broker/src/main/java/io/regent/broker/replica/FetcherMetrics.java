@@ -36,7 +36,6 @@ public final class FetcherMetrics implements AutoCloseable {
     private volatile Map<TopicPartition, Long> lags = Map.of();
     private volatile Optional<Meter> requests = Optional.empty();
     private volatile long failedPartitions;
-    private Optional<Meter> bytes = Optional.empty();
     private Set<TopicPartition> seenBefore = Set.of();
     private long newRequests;
     private long newBytes;
@@ -67,12 +66,9 @@ public final class FetcherMetrics implements AutoCloseable {
         if (shown.computeIfAbsent(name, free -> this) != this) {
             return;
         }
-        if (requests.isEmpty()) {
-            requests = Optional.of(stats.newMeter(REQUESTS, "requests", TimeUnit.SECONDS, tags));
-            bytes = Optional.of(stats.newMeter(BYTES, "bytes", TimeUnit.SECONDS, tags));
-        }
+        requests = Optional.of(stats.newMeter(REQUESTS, "requests", TimeUnit.SECONDS, tags));
         requests.orElseThrow().mark(newRequests);
-        bytes.orElseThrow().mark(newBytes);
+        stats.newMeter(BYTES, "bytes", TimeUnit.SECONDS, tags).mark(newBytes);
         newRequests = 0;
         newBytes = 0;
         failedPartitions = failed;

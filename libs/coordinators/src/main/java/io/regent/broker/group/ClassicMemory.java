@@ -2,6 +2,7 @@ package io.regent.broker.group;
 
 import io.regent.broker.budget.Creator;
 import io.regent.broker.budget.StateBudget;
+import io.regent.common.Blocking;
 import io.regent.kafka4.common.message.JoinGroupRequestData;
 import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
@@ -160,6 +161,8 @@ final class ClassicMemory {
     }
 
     private void measure() {
+        // This visits every offset, and a heartbeat may have brought it to a network thread.
+        Blocking.begins();
         largeGroups.clear();
         long bytes = ClassicHeap.OFFSET_BYTES * transactions.offsetCount();
         for (String id : groups.groupIds()) {

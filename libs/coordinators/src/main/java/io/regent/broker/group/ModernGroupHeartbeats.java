@@ -85,8 +85,9 @@ public record ModernGroupHeartbeats(GroupRequests groups, FeatureGate features, 
             Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> heartbeat) {
         CompletableFuture<GroupPartition> found =
                 features.require(feature, () -> sender(groupId)).thenCompose(enabled -> groups.partitionOf(groupId));
-        // After a wait, the thread is no longer the request's own, and may be ZooKeeper's.
-        boolean mayRunHere = found.isDone();
+        // After a wait, the thread is no longer the request's own, and may be ZooKeeper's. Joining and leaving may
+        // take long, since they can convert a whole group or set up its topology.
+        boolean mayRunHere = found.isDone() && memberEpoch > HeartbeatChecks.JOINING;
         return found.thenCompose(partition -> partition.change(groupId, mayRunHere, shard -> {
             if (memberEpoch == HeartbeatChecks.JOINING) {
                 features.checkJoin(feature);

@@ -15,6 +15,7 @@ import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.log.LogScan;
 import io.regent.broker.protocol.Kafka4Api;
+import io.regent.common.Blocking;
 import io.regent.kafka4.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatResponseData;
@@ -151,6 +152,30 @@ class ModernGroupsTest {
         assertThat(partitionsOf(join(GROUP, "a"))).containsExactly(1);
         assertThat(partitionsOf(replicated(heartbeat(joining("other", "b").setServerAssignor("range")))))
                 .containsExactly(0, 1);
+    }
+
+    @Test
+    void onlyAHeartbeatThatAssignsHandsTheNetworkLoopOver() throws Exception {
+        restartWith(Map.of("group.streams.initial.rebalance.delay.ms", "0"));
+        int epoch = join(GROUP, "a").memberEpoch();
+        Runnable beat = () -> replicated(heartbeat(of(GROUP, "a", epoch)));
+        assertThat(announcesBlocking(beat)).isFalse();
+
+        announce(3, 1, 2);
+        assertThat(announcesBlocking(beat)).isTrue();
+        assertThat(announcesBlocking(() -> streamsHeartbeat("streams", 0))).isTrue();
+    }
+
+    @Test
+    void measuringAllOffsetsHandsTheNetworkLoopOver() {
+        join(GROUP, "a");
+        assertThat(announcesBlocking(groups.partition().memory()::settle)).isTrue();
+    }
+
+    private static boolean announcesBlocking(Runnable work) {
+        boolean unused = Blocking.takeAnnouncement();
+        work.run();
+        return Blocking.takeAnnouncement();
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 import org.slf4j.Logger;
@@ -30,9 +31,10 @@ record Assignors(List<ConsumerGroupPartitionAssignor> ofConsumers, List<TaskAssi
                 GroupKeys.CONSUMER_ASSIGNORS,
                 ConsumerGroupPartitionAssignor.class,
                 ConsumerGroupPartitionAssignor::name,
+ BlockingAssignors.OfConsumers::new,
                 List.of(new UniformAssignor(), new RangeAssignor()));
         var streams = new Kind<>(
-                GroupKeys.STREAMS_ASSIGNORS, TaskAssignor.class, TaskAssignor::name, List.of(new StickyTaskAssignor()));
+                GroupKeys.STREAMS_ASSIGNORS, TaskAssignor.class, TaskAssignor::name, BlockingAssignors.OfStreams::new, List.of(new StickyTaskAssignor()));
         return new Assignors(
                 consumers.load(config, plugins, why -> {
                     throw new ConfigException(why);
@@ -41,7 +43,7 @@ record Assignors(List<ConsumerGroupPartitionAssignor> ofConsumers, List<TaskAssi
                 streams.load(config, plugins, why -> LOG.warn("{}; the broker continues without this plug-in", why)));
     }
 
-    private record Kind<T>(String key, Class<T> type, Function<T, String> nameOf, List<T> builtIn) {
+    private record Kind<T>(String key, Class<T> type, Function<T, String> nameOf, UnaryOperator<T> wrap, List<T> builtIn) {
         List<T> load(AbstractConfig config, ClassLoader plugins, Consumer<String> onFailure) {
             Map<String, T> byName = new LinkedHashMap<>();
             for (String entry : config.getList(key)) {
@@ -56,9 +58,9 @@ record Assignors(List<ConsumerGroupPartitionAssignor> ofConsumers, List<TaskAssi
             }
             if (byName.isEmpty()) {
                 LOG.warn("{} names no usable assignor, so its default applies", key);
-                return builtIn;
+                return builtIn.stream().map(wrap).toList();
             }
-            return List.copyOf(byName.values());
+            return byName.values().stream().map(wrap).toList();
         }
 
         private T create(String entry, AbstractConfig config, ClassLoader plugins) throws ReflectiveOperationException {

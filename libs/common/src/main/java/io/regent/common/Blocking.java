@@ -1,6 +1,9 @@
 package io.regent.common;
 
-/** Lets code that may run on an event loop's thread announce that it will wait for a disk or compute for long. Any thread. */
+/**
+ * Lets code that may run on an event loop's thread announce that it will wait for a disk or compute for long. Any
+ * thread.
+ */
 public final class Blocking {
 
     /** A thread that runs an event loop, and can hand that loop to another thread before it blocks. */

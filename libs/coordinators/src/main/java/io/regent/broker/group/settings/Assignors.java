@@ -31,10 +31,14 @@ record Assignors(List<ConsumerGroupPartitionAssignor> ofConsumers, List<TaskAssi
                 GroupKeys.CONSUMER_ASSIGNORS,
                 ConsumerGroupPartitionAssignor.class,
                 ConsumerGroupPartitionAssignor::name,
- BlockingAssignors.OfConsumers::new,
+                BlockingAssignors.OfConsumers::new,
                 List.of(new UniformAssignor(), new RangeAssignor()));
         var streams = new Kind<>(
-                GroupKeys.STREAMS_ASSIGNORS, TaskAssignor.class, TaskAssignor::name, BlockingAssignors.OfStreams::new, List.of(new StickyTaskAssignor()));
+                GroupKeys.STREAMS_ASSIGNORS,
+                TaskAssignor.class,
+                TaskAssignor::name,
+                BlockingAssignors.OfStreams::new,
+                List.of(new StickyTaskAssignor()));
         return new Assignors(
                 consumers.load(config, plugins, why -> {
                     throw new ConfigException(why);
@@ -43,7 +47,8 @@ record Assignors(List<ConsumerGroupPartitionAssignor> ofConsumers, List<TaskAssi
                 streams.load(config, plugins, why -> LOG.warn("{}; the broker continues without this plug-in", why)));
     }
 
-    private record Kind<T>(String key, Class<T> type, Function<T, String> nameOf, UnaryOperator<T> wrap, List<T> builtIn) {
+    private record Kind<T>(
+            String key, Class<T> type, Function<T, String> nameOf, UnaryOperator<T> wrap, List<T> builtIn) {
         List<T> load(AbstractConfig config, ClassLoader plugins, Consumer<String> onFailure) {
             Map<String, T> byName = new LinkedHashMap<>();
             for (String entry : config.getList(key)) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
+import io.regent.testing.Violates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,6 +110,7 @@ class LogDirFailureTest {
     }
 
     @Test
+    @Violates("would follow epoch 99")
     void aLogThatViolatesAnInvariantLosesItsLeadershipButNotItsFiles() throws Exception {
         BrokerServer healthy = cluster.start(HEALTHY);
         BrokerServer broken = cluster.start(BROKEN);

@@ -2,6 +2,7 @@ package io.regent.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.common.Invariant;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.Words;
 import io.regent.controller.core.decision.ControllerSettings;
@@ -27,6 +28,7 @@ import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.RegistrationTag;
+import io.regent.testing.InvariantCheck;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -105,7 +107,9 @@ final class NodeScenario {
         try {
             apply(event);
             toElection(new ElectionEvent.TurnEnded());
-        } catch (IllegalStateException e) {
+        } catch (Invariant.Violation e) {
+            assertThat(event.first()).as(e.getMessage()).isEqualTo("when");
+            assertThat(InvariantCheck.take()).containsExactly(e.getMessage());
             return List.of("an invariant is broken");
         }
         if (!election.role().equals(before)) {

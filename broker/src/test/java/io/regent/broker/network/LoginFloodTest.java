@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.security.TestCertificates;
+import io.regent.testing.InvariantCheck;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -147,6 +148,7 @@ class LoginFloodTest {
                 protocol.name,
                 "regent.login.timeout.ms=" + LOGIN_TIMEOUT.toMillis(),
                 "listeners=SECURED://127.0.0.1:" + port));
+        command.addAll(1, InvariantCheck.JVM_OPTIONS);
         TestCertificates.broker().forEach((key, value) -> command.add(key + "=" + value));
         server = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -6,10 +6,12 @@ import io.regent.admin.common.Home;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.node.RegentJvm;
+import io.regent.testing.InvariantCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +36,10 @@ final class HandRunContainer implements AutoCloseable {
     HandRunContainer(Path root, String... variables) throws IOException {
         this.root = root;
         Stream.of(variables).map(each -> each.split("=", 2)).forEach(pair -> this.variables.put(pair[0], pair[1]));
-        String java = RegentJvm.command(List.of(
-                        "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dregent.home=" + Home.directory()))
-                .stream()
+        List<String> options = new ArrayList<>(InvariantCheck.JVM_OPTIONS);
+        options.addAll(List.of(
+                "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dregent.home=" + Home.directory()));
+        String java = RegentJvm.command(options).stream()
                 .map(word -> "'" + word + "'")
                 .collect(Collectors.joining(" "));
         Path regent = write(

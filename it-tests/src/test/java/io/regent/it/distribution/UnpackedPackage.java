@@ -3,6 +3,7 @@ package io.regent.it.distribution;
 import io.regent.admin.common.Home;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.node.RegentJvm;
+import io.regent.testing.InvariantCheck;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -57,7 +58,8 @@ record UnpackedPackage(Path home, Path tools) {
                 .put(
                         "REGENT_JVM_OPTS",
                         "-Dregent.no.warm.up=true -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m"
-                                + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
+                                + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote "
+                                + String.join(" ", InvariantCheck.JVM_OPTIONS));
         return builder;
     }
 

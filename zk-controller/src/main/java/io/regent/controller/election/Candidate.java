@@ -1,6 +1,6 @@
 package io.regent.controller.election;
 
-import static com.google.common.base.Preconditions.checkState;
+import static io.regent.common.Invariant.check;
 
 import io.regent.common.AttemptLimit;
 import io.regent.controller.core.decision.Term;
@@ -157,7 +157,7 @@ public final class Candidate {
     }
 
     void race(ElectionEffect.Race race, Step step) {
-        checkState(settings.candidacy() != Candidacy.NEVER, "a node without the controller role races");
+        check(settings.candidacy() != Candidacy.NEVER, "a node without the controller role races");
         if (peers.isThisNodeSuspected()) {
             timeline.yieldsToOthers(REPORTED_SILENT);
             role.enter(new Role.Abstaining());

@@ -1,6 +1,6 @@
 package io.regent.controller.election;
 
-import static com.google.common.base.Preconditions.checkState;
+import static io.regent.common.Invariant.check;
 
 /** Holds this node's {@link Role}, and refuses impossible transitions. */
 final class CurrentRole {
@@ -20,7 +20,7 @@ final class CurrentRole {
                 role instanceof Role.Loading loading && loading.term().equals(active.term());
             default -> !(role instanceof Role.Closed);
         };
-        checkState(isPossible, "%s cannot follow %s", next, role);
+        check(isPossible, "%s cannot follow %s", next, role);
         role = next;
         number++;
     }

@@ -1,6 +1,6 @@
 package io.regent.controller.election;
 
-import static com.google.common.base.Preconditions.checkState;
+import static io.regent.common.Invariant.check;
 
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.election.ElectionEvent.Timer;
@@ -76,14 +76,14 @@ public final class Election {
 
     private void checkInvariants(Role before, Role now, List<ElectionEffect> effects) {
         boolean isSilent = peers.isThisNodeSuspected();
-        checkState(!(isSilent && now instanceof Role.InTerm), "a silent node is %s", now);
-        checkState(isSilent || !(now instanceof Role.Abstaining), "a node abstains without a verdict against it");
+        check(!(isSilent && now instanceof Role.InTerm), "a silent node is %s", now);
+        check(isSilent || !(now instanceof Role.Abstaining), "a node abstains without a verdict against it");
         boolean endsTerm = effects.stream().anyMatch(ElectionEffect.EndTerm.class::isInstance);
         boolean leavesTerm = before instanceof Role.InTerm && !(now instanceof Role.InTerm);
-        checkState(endsTerm == leavesTerm, "%s became %s with %s", before, now, effects);
+        check(endsTerm == leavesTerm, "%s became %s with %s", before, now, effects);
         long races =
                 effects.stream().filter(ElectionEffect.Race.class::isInstance).count();
-        checkState(races <= (now instanceof Role.Racing && !isSilent ? 1 : 0), "%s races with %s", now, effects);
+        check(races <= (now instanceof Role.Racing && !isSilent ? 1 : 0), "%s races with %s", now, effects);
     }
 
     private void apply(ElectionEvent event, Step step) {

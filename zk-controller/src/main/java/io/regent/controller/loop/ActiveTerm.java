@@ -1,5 +1,6 @@
 package io.regent.controller.loop;
 
+import io.regent.common.Invariant;
 import io.regent.controller.core.decision.Announcements;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.DecisionCheck;
@@ -337,7 +338,7 @@ final class ActiveTerm {
             Decision decision = core.step(image, event);
             SortedMap<PartitionId, String> violations = DecisionCheck.violations(decision);
             if (!violations.isEmpty()) {
-                throw new InvalidDecisionException(next.event(), violations);
+                throw Invariant.recorded(new InvalidDecisionException(next.event(), violations));
             }
             return decision;
         } catch (RuntimeException e) {

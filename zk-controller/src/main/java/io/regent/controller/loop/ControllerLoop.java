@@ -1,6 +1,6 @@
 package io.regent.controller.loop;
 
-import static com.google.common.base.Preconditions.checkState;
+import static io.regent.common.Invariant.check;
 
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
@@ -180,7 +180,7 @@ public final class ControllerLoop {
         }
         terms.turnEnded();
         toElection(new ElectionEvent.TurnEnded());
-        checkState(terms.current().isPresent() == election.role() instanceof Role.InTerm, "term and role differ");
+        check(terms.current().isPresent() == election.role() instanceof Role.InTerm, "term and role differ");
         publishStatus();
         return !inbox.isEmpty() || canStep();
     }

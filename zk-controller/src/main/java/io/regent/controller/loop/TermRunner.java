@@ -1,6 +1,6 @@
 package io.regent.controller.loop;
 
-import static com.google.common.base.Preconditions.checkState;
+import static io.regent.common.Invariant.check;
 
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
@@ -64,7 +64,7 @@ final class TermRunner {
     }
 
     void begin(Term term) {
-        checkState(current.isEmpty(), "%s begins before the last term has ended", term);
+        check(current.isEmpty(), "%s begins before the last term has ended", term);
         StoredStates stored = new StoredStates(this::afterInTerm, ports.timers().nowMs() < storedFirstUntilMs);
         long recoveryMs = settings.controller().recoveryTimeoutMs();
         current = Optional.of(

@@ -1,6 +1,6 @@
 package io.regent.controller.membership;
 
-import static com.google.common.base.Preconditions.checkState;
+import static io.regent.common.Invariant.check;
 
 import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.BrokerRegistration;
@@ -59,7 +59,7 @@ public final class FlappingNodes {
             }
         }
         histories.forEach((id, history) ->
-                checkState(history instanceof Down == peers.isSuspected(id), "node %s is wrongly %s", id, history));
+                check(history instanceof Down == peers.isSuspected(id), "node %s is wrongly %s", id, history));
     }
 
     private void suspected(PeerWatch.Dead dead, long nowMs) {

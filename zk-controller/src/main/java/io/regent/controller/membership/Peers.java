@@ -1,6 +1,6 @@
 package io.regent.controller.membership;
 
-import static com.google.common.base.Preconditions.checkState;
+import static io.regent.common.Invariant.check;
 
 import io.regent.controller.core.event.Event;
 import io.regent.controller.port.PeerWatch;
@@ -132,11 +132,11 @@ public final class Peers {
     /** Every verdict must be able to end: its node is watched, and the witnesses that it rests on still report it. */
     void checkInvariants() {
         for (PeerWatch.Dead dead : deaths.values()) {
-            checkState(isWatched(dead) && dead.sign() != PeerWatch.Sign.SILENCE, "no detector would revoke %s", dead);
+            check(isWatched(dead) && dead.sign() != PeerWatch.Sign.SILENCE, "no detector would revoke %s", dead);
         }
         silences.forEach((id, silence) -> {
-            checkState(id != ownId && isOfLastRegistration(silence.dead()), "%s is about no peer", silence);
-            checkState(reports.reportersOf(id).containsAll(silence.witnesses()), "%s outlasts its reports", silence);
+            check(id != ownId && isOfLastRegistration(silence.dead()), "%s is about no peer", silence);
+            check(reports.reportersOf(id).containsAll(silence.witnesses()), "%s outlasts its reports", silence);
         });
     }
 

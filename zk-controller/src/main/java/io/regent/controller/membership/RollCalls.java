@@ -1,6 +1,6 @@
 package io.regent.controller.membership;
 
-import static com.google.common.base.Preconditions.checkState;
+import static io.regent.common.Invariant.check;
 
 import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.BrokerRegistration;
@@ -40,7 +40,7 @@ public final class RollCalls {
     }
 
     void timedOut(long number) {
-        checkState(number <= latest, "roll call %s has timed out before it began", number);
+        check(number <= latest, "roll call %s has timed out before it began", number);
         timedOut = Math.max(timedOut, number);
     }
 

@@ -24,6 +24,7 @@ import io.regent.metadata.PartitionState;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
+import io.regent.testing.Violates;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Iterator;
@@ -117,6 +118,7 @@ class InvalidDecisionTest extends LoopFixture {
     }
 
     @Test
+    @Violates("leader 1 is not in the ISR")
     void theTermEndsBeforeAnythingOfTheDecisionIsWrittenOrSent() {
         becomeController(FIRST, ID);
         CompletableFuture<ControllerResponse> response = request();
@@ -136,6 +138,7 @@ class InvalidDecisionTest extends LoopFixture {
     }
 
     @Test
+    @Violates("leader 1 is not in the ISR")
     void theNextTermLeavesThePartitionAsItIsAndDecidesOnAllOthers() {
         decideInvalidly();
         becomeController(SECOND, ID);
@@ -150,6 +153,7 @@ class InvalidDecisionTest extends LoopFixture {
     }
 
     @Test
+    @Violates("leader 1 is not in the ISR")
     void thePartitionIsManagedAgainInANewTermAfterAWhile() {
         decideInvalidly();
         becomeController(SECOND, ID);
@@ -163,6 +167,7 @@ class InvalidDecisionTest extends LoopFixture {
     }
 
     @Test
+    @Violates("leader 1 is not in the ISR")
     void aNewTopicOfTheSameNameIsDecidedOn() {
         decideInvalidly();
         becomeController(SECOND, new TopicId(1, 2));

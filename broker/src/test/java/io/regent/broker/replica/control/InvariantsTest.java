@@ -11,6 +11,7 @@ import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.fetcher.FollowerLog;
+import io.regent.testing.Violates;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -52,6 +53,7 @@ class InvariantsTest {
     }
 
     @Test
+    @Violates("would follow epoch 9")
     void aViolationTakesOnlyItsReplicaOfflineUntilARestart() throws Exception {
         broker.leaderAndIsr(state(1, 5, 50, List.of(1)).setPartitionIndex(1));
         log.assignEpochStartOffset(9, 1);
@@ -77,6 +79,7 @@ class InvariantsTest {
     }
 
     @Test
+    @Violates("log start 7")
     void aLogStartThatViolatesTheOrderDeletesNothingAtTheNextStart() throws Exception {
         LogFixture.forceLogStart(log, 7);
         assertThatThrownBy(log::deleteOldSegments).hasMessageContaining("violated an invariant: log start 7");
@@ -88,6 +91,7 @@ class InvariantsTest {
     }
 
     @Test
+    @Violates("would fall from 5 to 4")
     void aRoleInAnOlderLeaderEpochIsAViolation() {
         assertThatThrownBy(() -> partition.makeFollower(state(2, 4, 60, List.of(2)), () -> log))
                 .hasMessageContaining("violated an invariant: the leader epoch would fall from 5 to 4");

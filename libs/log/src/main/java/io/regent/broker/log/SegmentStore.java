@@ -1,6 +1,7 @@
 package io.regent.broker.log;
 
 import io.regent.common.Blocking;
+import io.regent.common.Invariant;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -310,7 +311,7 @@ public final class SegmentStore {
 
     /** Takes this log offline because a shortage has left a change half done. The next start recovers it. */
     public KafkaStorageException interrupted(String what) {
-        return violation("the broker ran out of file descriptors or memory mappings in the middle of " + what);
+        return takeOffline("the broker ran out of file descriptors or memory mappings in the middle of " + what);
     }
 
     /**
@@ -674,6 +675,10 @@ public final class SegmentStore {
      * @return the exception for the caller to throw
      */
     public KafkaStorageException violation(String what) {
+        return isReadable() ? Invariant.recorded(takeOffline(what)) : takeOffline(what);
+    }
+
+    private KafkaStorageException takeOffline(String what) {
         var failure = new KafkaStorageException("The log in " + dir + " has violated an invariant: " + what);
         // A disk error may have interrupted a change, and is reported already.
         if (isReadable()) {

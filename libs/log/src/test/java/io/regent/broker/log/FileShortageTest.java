@@ -3,6 +3,7 @@ package io.regent.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.ClassPath;
+import io.regent.testing.InvariantCheck;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,20 +25,22 @@ class FileShortageTest {
     @Test
     void aLogWithoutDescriptorsStaysOnlineAndKeepsExactlyWhatItAcknowledged() throws Exception {
         Path output = temp.resolve("output");
-        Process process = new ProcessBuilder(
-                        "sh",
-                        "-c",
-                        "ulimit -n 600 && exec \"$@\"",
-                        "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        // Otherwise the JVM opens the files of its control group at any moment.
-                        "-XX:+IgnoreUnrecognizedVMOptions",
-                        "-XX:-UseContainerSupport",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Starved.class.getName(),
-                        temp.toString())
+        List<String> command = new ArrayList<>(List.of(
+                "sh",
+                "-c",
+                "ulimit -n 600 && exec \"$@\"",
+                "sh",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                // Otherwise the JVM opens the files of its control group at any moment.
+                "-XX:+IgnoreUnrecognizedVMOptions",
+                "-XX:-UseContainerSupport",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Starved.class.getName(),
+                temp.toString()));
+        command.addAll(command.indexOf("-cp"), InvariantCheck.JVM_OPTIONS);
+        Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

@@ -11,6 +11,7 @@ import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.testing.Violates;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -118,6 +119,7 @@ class PartitionLogTest {
     }
 
     @Test
+    @Violates("would pass the log end")
     void theHighWatermarkStaysWithinTheLogAndOnlyRisesWhenIncremented() {
         append(log, "1", "2", "3");
 
@@ -132,6 +134,7 @@ class PartitionLogTest {
     }
 
     @Test
+    @Violates("are out of order")
     void aLogWhoseOffsetsAreOutOfOrderRefusesEveryChange() throws Exception {
         append(log, "1");
         append(log, "2");

@@ -110,12 +110,7 @@ public final class ControllerNode implements AutoCloseable {
 
     /** The executor would keep a failure in a future that nobody reads. */
     private static void runTimer(Runnable task) {
-        try {
-            task.run();
-        } catch (Throwable e) {
-            EssentialThreads.taskFailed(e);
-            LOG.error("A controller timer task failed", e);
-        }
+        EssentialThreads.runTask(task, LOG, "A controller timer task failed");
     }
 
     /** As {@link ControllerLoop#onReplaceabilityChanged}. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.common.Invariant;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.Words;
-import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.Election;
 import io.regent.controller.election.ElectionEffect;
@@ -80,7 +80,7 @@ final class NodeScenario {
         Candidacy candidacy = words.has("candidacy") ? Candidacy.valueOf(words.text("candidacy")) : Candidacy.ORDINARY;
         boolean observes = words.contains("observer");
         NodeSettings settings =
-                new NodeSettings(NODE, candidacy, false, ControllerSettings.DEFAULTS, false, 0, false, observes);
+                new NodeSettings(NODE, candidacy, false, TestSettings.DEFAULTS, false, 0, false, observes);
         membership = new Membership(settings, false, observes);
         election = new Election(settings, membership.peers());
     }

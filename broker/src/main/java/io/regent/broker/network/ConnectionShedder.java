@@ -1,8 +1,10 @@
 package io.regent.broker.network;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.regent.common.AttemptLimit;
 import io.regent.common.HealthFinding;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -52,7 +54,6 @@ final class ConnectionShedder {
     private static final int HELD_SHARE = 20;
 
     private static final int WARN_FROM_PERCENT = 80;
-    private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     /**
      * An open connection. After {@code close} has taken effect, {@link #remove} must be called.
@@ -89,8 +90,7 @@ final class ConnectionShedder {
     @GuardedBy("this")
     private long allowed = Integer.MAX_VALUE;
 
-    @GuardedBy("this")
-    private Optional<Long> loggedNs = Optional.empty();
+    private final AttemptLimit logLines = AttemptLimit.oncePer(Duration.ofMinutes(1));
 
     /**
      * @param maxConnections the value of max.connections, which replaces the budget if it is below the limit on open
@@ -191,10 +191,9 @@ final class ConnectionShedder {
 
     @GuardedBy("this")
     private void logLimit(long nowNs) {
-        if (loggedNs.isPresent() && nowNs - loggedNs.get() < LOG_INTERVAL_NS) {
+        if (!logLines.tryAcquire(TimeUnit.NANOSECONDS.toMillis(nowNs))) {
             return;
         }
-        loggedNs = Optional.of(nowNs);
         Map.Entry<InetAddress, Long> most =
                 open.stream().collect(Collectors.groupingBy(Peer::address, Collectors.counting())).entrySet().stream()
                         .max(Map.Entry.comparingByValue())

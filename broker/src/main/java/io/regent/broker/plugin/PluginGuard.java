@@ -26,8 +26,6 @@ public final class PluginGuard {
 
     private final String name;
     private final List<Class<?>> refusals;
-
-    @GuardedBy("this")
     private final AttemptLimit lines = new AttemptLimit(1, QUIET_MS);
 
     @GuardedBy("this")

@@ -12,6 +12,8 @@ import org.apache.kafka.common.utils.ThreadUtils;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * All requests that wait on partitions, on one hashed wheel timer. Any thread may call it, but never under a
@@ -21,6 +23,9 @@ import org.apache.kafka.server.util.timer.TimerTask;
  * delays no other kind. The queues of these threads are bounded by the requests in flight and the partitions led.
  */
 public final class DelayedOperations implements AutoCloseable {
+    // Operators configure the level by this name.
+    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.replica.ErrorProofTimer");
+
     private static final String NAME = "replica-delayed-operations";
 
     private static final long CLOSE_TIMEOUT_MS = 5_000;
@@ -36,7 +41,7 @@ public final class DelayedOperations implements AutoCloseable {
     private final Purgatory deleteRecords;
 
     public DelayedOperations() {
-        this(new DrivenTimer(NAME, new ErrorProofTimer(new SystemTimer(NAME))));
+        this(driven(new SystemTimer(NAME)));
     }
 
     DelayedOperations(Timer timer) {
@@ -46,6 +51,12 @@ public final class DelayedOperations implements AutoCloseable {
         this.produce = new Purgatory("Produce", timer, produceTimeouts, commits::delayed, commits::watched);
         this.fetch = new FetchWatchers(timer);
         this.deleteRecords = new Purgatory("DeleteRecords", timer, thread("delete-records"));
+    }
+
+    /** Gives the timer a thread that survives an {@link Error}, since no timeout or retry would come without it. */
+    static Timer driven(Timer timer) {
+        return new DrivenTimer(
+                NAME, timer, e -> LOG.error("The timer for delayed requests hit an error; it keeps running", e));
     }
 
     /** The thread starts with its first task. */

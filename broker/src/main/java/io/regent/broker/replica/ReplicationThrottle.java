@@ -2,8 +2,9 @@ package io.regent.broker.replica;
 
 import com.google.common.collect.MapMaker;
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.metrics.LimitNotice;
+import io.regent.common.AttemptLimit;
 import io.regent.common.MonotonicTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,7 @@ public final class ReplicationThrottle {
     private final MetricName rateName;
     private final Metrics metrics;
     private final Window window;
-    private final LimitNotice notice = new LimitNotice();
+    private final AttemptLimit logLines = AttemptLimit.oncePer(Duration.ofMinutes(5));
     /** For each log, the decision for its current list. An entry ends with its log. */
     private final Map<PartitionLog, Decision> decisions =
             new MapMaker().weakKeys().makeMap();
@@ -108,7 +109,7 @@ public final class ReplicationThrottle {
             sensor.checkQuotas(time.milliseconds());
             return false;
         } catch (QuotaViolationException exceeded) {
-            if (notice.isDue()) {
+            if (logLines.tryAcquire(Time.SYSTEM.hiResClockMs())) {
                 LOG.info(
                         "{} has reached its throttle of {} bytes a second; throttled replicas wait",
                         sensor.name(),

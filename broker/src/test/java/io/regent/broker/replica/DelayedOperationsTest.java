@@ -3,7 +3,6 @@ package io.regent.broker.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.broker.timer.DrivenTimer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -114,7 +113,7 @@ class DelayedOperationsTest {
     void timeoutsGoOnAfterAnErrorOfTheTimer() throws Exception {
         SystemTimer real = new SystemTimer("stumbling");
         AtomicInteger turns = new AtomicInteger();
-        Timer stumbling = new ErrorProofTimer(new Timer() {
+        Timer stumbling = DelayedOperations.driven(new Timer() {
             @Override
             public void add(TimerTask task) {
                 real.add(task);
@@ -138,7 +137,7 @@ class DelayedOperationsTest {
                 real.close();
             }
         });
-        try (DelayedOperations others = new DelayedOperations(new DrivenTimer("stumbling", stumbling))) {
+        try (DelayedOperations others = new DelayedOperations(stumbling)) {
             await().atMost(Duration.ofSeconds(10)).until(() -> turns.get() > 1);
             Waiting waiting = new Waiting(1, () -> {});
             others.deleteRecords().tryCompleteElseWatch(waiting);

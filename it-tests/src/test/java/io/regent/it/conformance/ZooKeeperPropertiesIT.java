@@ -74,7 +74,7 @@ class ZooKeeperPropertiesIT {
     @Test
     void anEncodingThatHidesKeysIsNamed() throws IOException {
         Path file = Files.writeString(dir.resolve("saved"), LEAST, StandardCharsets.UTF_16);
-        assertThatThrownBy(ZooKeeperConfig.of(file, Map.of())::parse).hasMessageContaining("UTF-16");
+        assertThatThrownBy(new ZooKeeperConfig(file, Map.of())::parse).hasMessageContaining("UTF-16");
     }
 
     private List<String> typed() throws IOException {
@@ -122,7 +122,7 @@ class ZooKeeperPropertiesIT {
     }
 
     private static String readByRegent(Path file) throws ReflectiveOperationException {
-        ZooKeeperConfig config = ZooKeeperConfig.of(file, Map.of());
+        ZooKeeperConfig config = new ZooKeeperConfig(file, Map.of());
         try {
             config.parse();
         } catch (CommandFailure e) {

@@ -22,7 +22,7 @@ public final class HostedZooKeeper implements HostedNode {
     private final Thread thread;
 
     public HostedZooKeeper(Path properties) {
-        ZooKeeperConfig parsed = ZooKeeperConfig.of(properties, Map.of());
+        ZooKeeperConfig parsed = new ZooKeeperConfig(properties, Map.of());
         parsed.parse();
         ServerConfig config = new ServerConfig();
         config.readFrom(parsed);

@@ -1,9 +1,13 @@
 package io.regent.common;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Limits how often something may be done within a time window. Used by one thread. */
+/**
+ * Limits how often something may be done within a time window, such as a retry or a repeated log line. Callers pass the
+ * readings of one monotonic clock. Thread-safe.
+ */
 public final class AttemptLimit {
 
     private final int max;
@@ -17,8 +21,12 @@ public final class AttemptLimit {
         this.windowMs = windowMs;
     }
 
+    public static AttemptLimit oncePer(Duration window) {
+        return new AttemptLimit(1, window.toMillis());
+    }
+
     /** Returns how long the next attempt has to wait, or 0 if an attempt is allowed now. */
-    public long waitMs(long nowMs) {
+    public synchronized long waitMs(long nowMs) {
         while (!attemptsMs.isEmpty() && nowMs - attemptsMs.peekFirst() >= windowMs) {
             attemptsMs.removeFirst();
         }
@@ -26,7 +34,7 @@ public final class AttemptLimit {
     }
 
     /** Counts an attempt and returns true if the limit allows one now. */
-    public boolean tryAcquire(long nowMs) {
+    public synchronized boolean tryAcquire(long nowMs) {
         boolean allowed = waitMs(nowMs) == 0;
         if (allowed) {
             attemptsMs.addLast(nowMs);

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
 
 /**
  * Groups the threads of one node, and watches the threads that the node cannot work without. Thread-safe.
@@ -160,6 +161,18 @@ public final class EssentialThreads extends ThreadGroup {
      */
     public static void taskFailed(Throwable cause) {
         current().failIfOutOfMemory(cause);
+    }
+
+    /**
+     * Runs a task on a thread that must outlive it. A failure goes to {@link #taskFailed}, and is logged as an error.
+     */
+    public static void runTask(Runnable task, Logger log, String failureMessage) {
+        try {
+            task.run();
+        } catch (Throwable e) {
+            taskFailed(e);
+            log.error(failureMessage, e);
+        }
     }
 
     /**

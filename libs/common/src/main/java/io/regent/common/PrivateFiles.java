@@ -3,7 +3,6 @@ package io.regent.common;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
@@ -14,10 +13,10 @@ public final class PrivateFiles {
 
     /** Replaces the file atomically. Other users cannot read the text at any moment. */
     public static void write(Path file, String text) throws IOException {
-        Path next = file.resolveSibling(file.getFileName() + ".next");
-        Files.deleteIfExists(next);
-        Files.writeString(create(next), text);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFiles.replace(file, file.getFileName() + ".next", next -> {
+            Files.deleteIfExists(next);
+            Files.writeString(create(next), text);
+        });
     }
 
     /** Creates an empty file, which must not exist. */

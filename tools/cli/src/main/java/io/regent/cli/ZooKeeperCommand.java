@@ -66,7 +66,7 @@ final class ZooKeeperCommand implements Runnable {
         if (file != null && file.toString().matches("shell|secure|unsecure") && !Files.exists(file)) {
             throw new CommandFailure("there is no file " + file + "; did you mean regent znodes " + file + "?");
         }
-        ZooKeeperConfig config = ZooKeeperConfig.of(ServerFile.locate(file, "zookeeper.properties"), overrides);
+        ZooKeeperConfig config = new ZooKeeperConfig(ServerFile.locate(file, "zookeeper.properties"), overrides);
         config.parse();
         return config;
     }

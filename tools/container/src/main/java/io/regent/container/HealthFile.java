@@ -1,10 +1,10 @@
 package io.regent.container;
 
+import io.regent.common.AtomicFiles;
 import io.regent.common.Printable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,14 +32,11 @@ final class HealthFile {
             return;
         }
         long pid = ProcessHandle.current().pid();
-        Path next = file.resolveSibling(file.getFileName() + "." + pid);
+        String line = pid + (isHealthy ? " healthy " : " unhealthy ")
+                + Instant.now().getEpochSecond() + " " + Printable.of(sentence) + "\n";
         try {
             Files.createDirectories(file.getParent());
-            Files.writeString(
-                    next,
-                    pid + (isHealthy ? " healthy " : " unhealthy ")
-                            + Instant.now().getEpochSecond() + " " + Printable.of(sentence) + "\n");
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFiles.replace(file, file.getFileName() + "." + pid, next -> Files.writeString(next, line));
         } catch (IOException e) {
             if (!hasWarned) {
                 LOG.warn("Cannot write {}, so the image's health check fails: {}", file, e.toString());

@@ -3,7 +3,6 @@ package io.regent.lab;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.regent.lab.report.JsonRenderer;
 import io.regent.lab.report.Report;
 import io.regent.testing.Tables;
 import java.io.IOException;
@@ -27,7 +26,7 @@ public final class PromisedTable {
     /** A line for each value in a report's JSON: the path to it, and its type. */
     private static Set<String> fieldsOf(Report report) throws IOException {
         Set<String> fields = new TreeSet<>();
-        try (JsonParser parser = new JsonFactory().createParser(JsonRenderer.text(report))) {
+        try (JsonParser parser = new JsonFactory().createParser(report.json())) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token.isScalarValue()) {
                     String path = parser.getParsingContext().pathAsPointer().toString();

@@ -238,6 +238,6 @@ public enum Problem {
     }
 
     Finding about(Collection<String> subjects) {
-        return Findings.of(code(), level, message + ": " + Findings.some(subjects) + ".", remedy);
+        return Findings.of(code(), level, message + ": " + Finding.some(subjects) + ".", remedy);
     }
 }

@@ -11,6 +11,7 @@ import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.Reason;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerRequests.ElectionType;
 import io.regent.controller.core.event.ControllerRequests.MorePartitions;
@@ -141,8 +142,7 @@ class ControllerPropertyTest {
         }
 
         private void takeOver() {
-            ControllerSettings settings =
-                    new ControllerSettings(unclean, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.protocol());
+            ControllerSettings settings = TestSettings.of(unclean, TestSettings.DEFAULTS.protocol());
             controller = new Controller(settings, new Term(1, ++terms, terms), OptionalInt.empty());
             outstanding = new Outstanding();
             step(zooKeeper.takeover(observed()));
@@ -193,7 +193,9 @@ class ControllerPropertyTest {
                 case 4 -> step(createTopic(what));
                 case 5 ->
                     step(new ControllerRequests.ElectLeaders(
-                            what.flag() && unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED, Optional.empty()));
+                            what.flag() && unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED,
+                            Optional.empty(),
+                            /* timeoutMs= */ 60_000));
                 case 6 -> alter(what);
                 case 7 -> step(new ControllerRequests.Shutdown(1 + what.one() % BROKERS, ControllerRequests.ANY_EPOCH));
                 case 8 -> delete(what);

@@ -1,6 +1,7 @@
 package io.regent.controller.core;
 
 import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -49,7 +50,7 @@ public final class GivenCluster {
     private final Set<String> withoutId = new HashSet<>();
     private RequestedReassignments orders = RequestedReassignments.NONE;
     private boolean controllerOnly;
-    private ControllerSettings settings = ControllerSettings.DEFAULTS;
+    private ControllerSettings settings = TestSettings.DEFAULTS;
     private ZnodeCopy<ProducerIdBlock> producerIds = ZnodeCopy.of(ProducerIdBlock.NONE, 0);
     private ZnodeCopy<FinalizedFeatures> features =
             ZnodeCopy.of(FinalizedFeatures.none(FinalizedFeatures.CURRENT_FORMAT, true), 0);
@@ -74,7 +75,9 @@ public final class GivenCluster {
                         (short) words.number("rf", 1),
                         !words.contains("no-deletion"),
                         words.number("imbalance", 10),
-                        words.has("protocol") ? protocol(words.text("protocol")).orElseThrow() : ProtocolLevel.NEWEST);
+                        words.has("protocol") ? protocol(words.text("protocol")).orElseThrow() : ProtocolLevel.NEWEST,
+                        ControllerSettings.DEFAULT_RECOVERY_TIMEOUT_MS,
+                        ControllerSettings.DEFAULT_HANDOVER_STEP);
             default -> {
                 PartitionId partition = Words.partition(words.first());
                 topics.putIfAbsent(partition.topic(), Map.of());

@@ -433,7 +433,8 @@ public final class Scenario {
                         words.contains("all")
                                 ? Optional.empty()
                                 : Optional.of(Words.named(
-                                        words.rest().subList(1, words.rest().size()))));
+                                        words.rest().subList(1, words.rest().size()))),
+                        /* timeoutMs= */ 60_000);
             case "reassign" -> {
                 SortedMap<PartitionId, Optional<Replicas>> targets = new TreeMap<>();
                 words.targets().forEach((partition, target) -> targets.put(partition, Optional.of(target)));

@@ -3,7 +3,7 @@ package io.regent.controller.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.link.transport.Body;
 import io.regent.controller.link.transport.LinkSettings;
@@ -36,7 +36,7 @@ class SimulatedTakeoverTest {
     private final AtomicInteger commits = new AtomicInteger();
 
     private SimulatedTakeover simulation() {
-        return new SimulatedTakeover(ControllerSettings.DEFAULTS, LINK, writes -> {
+        return new SimulatedTakeover(TestSettings.DEFAULTS, LINK, writes -> {
             commits.incrementAndGet();
             written.addAll(writes);
             CommitWarmup.write(writes);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.GivenBrokers;
-import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
@@ -29,7 +29,7 @@ class ControllerAnnouncementTest extends LoopFixture {
                 NODE,
                 Candidacy.ORDINARY,
                 false,
-                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
+                term -> Core.of(new Controller(TestSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
         deliver(new StoreEvent.SessionStarted());
     }
 

@@ -3,7 +3,7 @@ package io.regent.controller.loop;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.controller.ControllerNode;
-import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.NodeSettings;
 import io.regent.controller.port.StoreEvent;
@@ -16,8 +16,8 @@ class ControllerNodeTest {
     void anErrorDoesNotEndTheLoopsThread() {
         FakeStore store = new FakeStore();
         store.error = new NoClassDefFoundError("io/regent/Gone");
-        NodeSettings settings = new NodeSettings(
-                1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, false, false);
+        NodeSettings settings =
+                new NodeSettings(1, Candidacy.ORDINARY, false, TestSettings.DEFAULTS, false, 300_000, false, false);
         try (ControllerNode node = new ControllerNode(settings, store, new FakeLink(), new FakePeers())) {
             node.start();
             store.deliver(new StoreEvent.SessionStarted());

@@ -7,6 +7,7 @@ import io.regent.controller.core.Controller;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.ErrorCode;
@@ -83,7 +84,8 @@ class HandoverTest extends LoopFixture {
 
         var unused = submit(new ControllerRequests.ElectLeaders(
                 ControllerRequests.ElectionType.PREFERRED,
-                Optional.of(new TreeSet<>(Set.of(new PartitionId("b", 0))))));
+                Optional.of(new TreeSet<>(Set.of(new PartitionId("b", 0)))),
+                /* timeoutMs= */ 60_000));
         assertThat(link.announced.getLast().leaderAndIsr()).containsKey(3);
         assertThat(response).isNotDone();
     }
@@ -302,7 +304,7 @@ class HandoverTest extends LoopFixture {
                 1,
                 Candidacy.ORDINARY,
                 false,
-                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
+                term -> Core.of(new Controller(TestSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
         List<TopicImage> topics = new ArrayList<>();
         partitionCounts.forEach((name, count) -> {
             Assignment[] assignments = new Assignment[count];

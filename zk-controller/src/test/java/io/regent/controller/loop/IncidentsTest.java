@@ -2,8 +2,8 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.core.incident.IncidentTracker;
@@ -49,7 +49,7 @@ class IncidentsTest extends PeerFixture {
 
     private void startNode(boolean onlyObserves) {
         NodeSettings settings = new NodeSettings(
-                1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, false, onlyObserves);
+                1, Candidacy.ORDINARY, false, TestSettings.DEFAULTS, false, 300_000, false, onlyObserves);
         history.sightings().open();
         start(settings, term -> Core.of(settings.newController(term), Set::of));
         deliver(new StoreEvent.SessionStarted(), observed(1, 2, 3));

@@ -2,7 +2,7 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.NodeSettings;
@@ -24,8 +24,7 @@ abstract class LoopFixture {
 
     void start(int nodeId, Candidacy candidacy, boolean autoRebalance, Core.Factory cores) {
         start(
-                new NodeSettings(
-                        nodeId, candidacy, false, ControllerSettings.DEFAULTS, autoRebalance, 300_000, false, false),
+                new NodeSettings(nodeId, candidacy, false, TestSettings.DEFAULTS, autoRebalance, 300_000, false, false),
                 cores);
     }
 

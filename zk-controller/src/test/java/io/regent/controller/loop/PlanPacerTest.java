@@ -6,9 +6,9 @@ import io.regent.controller.core.Controller;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.Announcements;
 import io.regent.controller.core.decision.Commit;
-import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
@@ -62,8 +62,7 @@ class PlanPacerTest extends LoopFixture {
                 1,
                 Candidacy.ORDINARY,
                 false,
-                term -> observed(
-                        Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of)));
+                term -> observed(Core.of(new Controller(TestSettings.DEFAULTS, term, OptionalInt.empty()), Set::of)));
         int partitions = 300;
         Assignment[] assignments = new Assignment[partitions];
         PartitionState[] states = new PartitionState[partitions];

@@ -5,6 +5,7 @@ import io.regent.controller.core.decision.Commit;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.FollowUps;
 import io.regent.controller.core.decision.NewReplicas;
+import io.regent.controller.core.decision.TestFollowUps;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
@@ -57,7 +58,7 @@ final class ScriptedCore implements Core {
     }
 
     private static Decision decision(ClusterDelta delta, Optional<ControllerResponse> answer, boolean beginsTerm) {
-        FollowUps none = FollowUps.NONE;
+        FollowUps none = TestFollowUps.NONE;
         return new Decision(delta, List.of(), answer, beginsTerm, none);
     }
 

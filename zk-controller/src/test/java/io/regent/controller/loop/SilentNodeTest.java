@@ -2,7 +2,7 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.election.Candidate;
 import io.regent.controller.port.Candidacy;
@@ -276,8 +276,7 @@ class SilentNodeTest extends PeerFixture {
     @Test
     void withUnsafeFailoverAKafkaBrokerBehindACutIsSuspected() {
         start(
-                new NodeSettings(
-                        1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, true, false),
+                new NodeSettings(1, Candidacy.ORDINARY, false, TestSettings.DEFAULTS, false, 300_000, true, false),
                 term -> core);
         deliver(new StoreEvent.SessionStarted(), observed(1, 2, 3, 4, 5));
         becomeActive();

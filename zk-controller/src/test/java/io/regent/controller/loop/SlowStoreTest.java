@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.controller.core.Controller;
-import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.BrokerReachability;
 import io.regent.controller.election.Candidate;
@@ -50,7 +50,7 @@ class SlowStoreTest extends LoopFixture {
             if (coreCannotBeMade) {
                 throw new IllegalStateException("no core");
             }
-            return Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of);
+            return Core.of(new Controller(TestSettings.DEFAULTS, term, OptionalInt.empty()), Set::of);
         });
         deliver(new StoreEvent.SessionStarted());
     }

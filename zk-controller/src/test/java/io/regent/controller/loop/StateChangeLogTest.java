@@ -8,8 +8,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.GivenBrokers;
-import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.StoreEvent;
@@ -45,7 +45,7 @@ class StateChangeLogTest extends LoopFixture {
                 1,
                 Candidacy.ORDINARY,
                 false,
-                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
+                term -> Core.of(new Controller(TestSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
         Replicas replicas = Replicas.of(2, 1);
         Assignment[] assignments = {Assignment.of(replicas)};
         PartitionState[] states = {PartitionState.first(2, replicas, 4)};

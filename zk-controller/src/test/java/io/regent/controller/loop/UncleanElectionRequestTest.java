@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.BrokerQuery;
-import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerRequests.ElectionType;
 import io.regent.controller.core.event.ControllerResponse;
@@ -53,7 +53,7 @@ class UncleanElectionRequestTest extends LoopFixture {
                 2,
                 Candidacy.ORDINARY,
                 false,
-                term -> Core.of(new Controller(ControllerSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
+                term -> Core.of(new Controller(TestSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
         Assignment[] assignments = {Assignment.of(Replicas.of(1, 2, 3))};
         PartitionState[] states = {
             new PartitionState(PartitionState.NO_LEADER, 1, Replicas.of(1), LeaderRecovery.RECOVERED, 4, 1)
@@ -67,7 +67,8 @@ class UncleanElectionRequestTest extends LoopFixture {
                 new StoreEvent.Elected(TERM),
                 new StoreEvent.Loaded(TERM, image, new TreeMap<>(), List.of(), StoredHistory.NONE));
         commitAll();
-        response = loop.submit(new ControllerRequests.ElectLeaders(ElectionType.UNCLEAN, Optional.empty()));
+        response = loop.submit(
+                new ControllerRequests.ElectLeaders(ElectionType.UNCLEAN, Optional.empty(), /* timeoutMs= */ 60_000));
         run();
     }
 
@@ -116,7 +117,7 @@ class UncleanElectionRequestTest extends LoopFixture {
     @Test
     void aReplicaThatDoesNotRespondDelaysTheResponseByTheRecoveryTimeout() {
         respond(3, 11);
-        timers.pass(ControllerSettings.DEFAULTS.recoveryTimeoutMs() - 1);
+        timers.pass(TestSettings.DEFAULTS.recoveryTimeoutMs() - 1);
         run();
         commitAll();
         assertThat(response).isNotDone();

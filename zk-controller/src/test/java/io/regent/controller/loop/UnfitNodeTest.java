@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.yammer.metrics.core.Gauge;
 import com.yammer.metrics.core.MetricName;
 import io.regent.controller.core.GivenBrokers;
-import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.BrokerReachability;
 import io.regent.controller.election.BrokerSurveys;
@@ -90,8 +90,7 @@ class UnfitNodeTest extends LoopFixture {
                 CompletableFuture.completedFuture(
                         found.getOrDefault(broker.id(), GivenSurveys::kafka39).apply(broker)));
         start(
-                new NodeSettings(
-                        NODE, candidacy, controllerOnly, ControllerSettings.DEFAULTS, false, 300_000, false, false),
+                new NodeSettings(NODE, candidacy, controllerOnly, TestSettings.DEFAULTS, false, 300_000, false, false),
                 term -> new ScriptedCore());
         deliver(new StoreEvent.SessionStarted());
     }

@@ -385,7 +385,8 @@ final class ActiveController {
     void electPreferred() {
         if (isRunning()) {
             request(
-                    new ControllerRequests.ElectLeaders(ControllerRequests.ElectionType.PREFERRED, Optional.empty()),
+                    new ControllerRequests.ElectLeaders(
+                            ControllerRequests.ElectionType.PREFERRED, Optional.empty(), /* timeoutMs= */ 60_000),
                     kafka()::electPreferred);
         }
     }

@@ -6,6 +6,7 @@ import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.DecisionCheck;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.metadata.Assignment;
@@ -65,8 +66,7 @@ record RegentTerm(Controller controller, ClusterImage image, List<BrokerQuery> q
                 .setRollCall(brokers.rollCall())
                 .setUnreachable(brokers.unreachable())
                 .image();
-        ControllerSettings settings =
-                new ControllerSettings(setup.unclean(), 1, (short) 1, true, 10, ProtocolLevel.NEWEST);
+        ControllerSettings settings = TestSettings.of(setup.unclean(), ProtocolLevel.NEWEST);
         return new RegentTerm(
                         new Controller(settings, term, OptionalInt.empty()),
                         ClusterImage.EMPTY,

@@ -262,7 +262,7 @@ final class RandomEvents {
             world.electionChecks().uncleanElectionsWereRequested();
         }
         request(new ControllerRequests.ElectLeaders(
-                unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED, Optional.empty()));
+                unclean ? ElectionType.UNCLEAN : ElectionType.PREFERRED, Optional.empty(), /* timeoutMs= */ 60_000));
     }
 
     /** Starts nodes that are down, sooner or later. */

@@ -1,12 +1,13 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerRequests.TopicRef;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.leadership.RestartCheck;
-import io.regent.controller.core.planner.Goal;
 import io.regent.controller.core.planner.Layout;
 import io.regent.controller.core.planner.Planner;
+import io.regent.controller.core.planner.TestGoals;
 import io.regent.controller.sim.check.ThrottleChecks;
 import io.regent.controller.sim.runtime.SimClock;
 import io.regent.controller.sim.runtime.SimProcess;
@@ -114,7 +115,7 @@ final class RandomOperators {
                 .replicas()
                 .toList());
         brokers.removeIf(id -> clock.oneIn(2));
-        if (RestartCheck.of(brokers, active.get().loop().status().image())
+        if (RestartCheck.of(brokers, active.get().loop().status().image(), TestSettings.AMPLE_SPACE)
                 .atRisk()
                 .isEmpty()) {
             run(read -> znodes.setMarks(
@@ -169,7 +170,7 @@ final class RandomOperators {
         SortedSet<Integer> emptied = new TreeSet<>(Set.of(broker()));
         Layout layout =
                 Layout.of(active.get().loop().status().image(), Map.of()).with(emptied, Layout.State.DRAINED);
-        return store(read, Planner.plan(layout, Goal.BALANCE).moves(), emptied);
+        return store(read, Planner.plan(layout, TestGoals.BALANCE).moves(), emptied);
     }
 
     private CompletableFuture<Boolean> store(

@@ -2,6 +2,7 @@ package io.regent.controller.sim;
 
 import io.regent.common.net.HostResolver;
 import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
@@ -92,7 +93,7 @@ public final class SimController {
                         (short) 2,
                         true,
                         10,
-                        ControllerSettings.DEFAULTS.protocol(),
+                        TestSettings.DEFAULTS.protocol(),
                         RECOVERY_TIMEOUT_MS,
                         // The simulated clusters are small, and their handovers should still take several
                         // steps.

@@ -4,6 +4,7 @@ import io.regent.broker.RegentConfigs;
 import io.regent.broker.budget.Creator;
 import io.regent.broker.budget.RecentCreators;
 import io.regent.broker.log.ProducerBudget;
+import io.regent.common.AttemptLimit;
 import io.regent.common.HealthFinding;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,17 +37,16 @@ public final class NewProducers {
     private final ProducerBudget budget;
     private final Time time;
     private final RecentCreators creators;
+    private final AttemptLimit logLines = new AttemptLimit(1, WINDOW_MS);
     private final SequencedSet<Long> admitted = new LinkedHashSet<>();
     private boolean pacing;
     private long chargedStates;
     private double turnMs;
-    private long nextLogMs;
 
     public NewProducers(ProducerBudget budget, Time time) {
         this.budget = budget;
         this.time = time;
         this.creators = new RecentCreators(time);
-        this.nextLogMs = time.hiResClockMs();
     }
 
     /** Whether new producers have to be counted at all. This is one volatile read. */
@@ -87,18 +87,9 @@ public final class NewProducers {
 
     /** Logs the warning, at most once in a retry window. The log is written without this object's lock. */
     void logIfDue() {
-        if (budget.estimate() >= budget.limit() && claimLogLine()) {
+        if (budget.estimate() >= budget.limit() && logLines.tryAcquire(time.hiResClockMs())) {
             warnings("This broker").forEach(warning -> LOG.warn("{}", warning.sentence()));
         }
-    }
-
-    private synchronized boolean claimLogLine() {
-        long nowMs = time.hiResClockMs();
-        boolean due = nowMs >= nextLogMs;
-        if (due) {
-            nextLogMs = nowMs + WINDOW_MS;
-        }
-        return due;
     }
 
     /** Returns a warning if three quarters of the budget belong to producers that cannot be forgotten. */

@@ -1,9 +1,10 @@
 package io.regent.broker.api.records;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.regent.broker.metrics.LimitNotice;
 import io.regent.broker.network.Request;
 import io.regent.broker.replica.serving.FetchWait;
+import io.regent.common.AttemptLimit;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.SequencedMap;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +37,7 @@ final class WaitingFetches {
     private record Wait(long bytes, Request request) {}
 
     private final long limitBytes;
-    private final LimitNotice notice = new LimitNotice();
+    private final AttemptLimit logLines = AttemptLimit.oncePer(Duration.ofMinutes(5));
     private final int maxPauseMs;
 
     /** Oldest first. */
@@ -91,7 +93,7 @@ final class WaitingFetches {
         }
 
         displaced.forEach(FetchWait::end);
-        if (!displaced.isEmpty() && notice.isDue()) {
+        if (!displaced.isEmpty() && logLines.tryAcquire(Time.SYSTEM.hiResClockMs())) {
             LOG.warn(
                     "Waiting fetches have reached their memory limit of {} bytes. The oldest get an early response, and their clients pause for up to {} ms."
                             + " Raise the heap or max.incremental.fetch.session.cache.slots.",

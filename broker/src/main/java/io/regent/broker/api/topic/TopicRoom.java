@@ -1,8 +1,8 @@
 package io.regent.broker.api.topic;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.common.AttemptLimit;
 import io.regent.common.HealthFinding;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -21,13 +21,9 @@ public final class TopicRoom {
     /** With fewer partitions a shortage has another cause, such as the application around an embedded broker. */
     static final int MIN_PARTITIONS = 1_000;
 
-    private static final long LOG_INTERVAL_MS = 60_000;
-
     private final IntSupplier partitions;
     private final Supplier<List<HealthFinding>> shortages;
-
-    @GuardedBy("this")
-    private final AttemptLimit logged = new AttemptLimit(1, LOG_INTERVAL_MS);
+    private final AttemptLimit logLines = AttemptLimit.oncePer(Duration.ofMinutes(1));
 
     /**
      * @param partitions counts the partitions of the cluster
@@ -43,16 +39,12 @@ public final class TopicRoom {
             return true;
         }
         List<HealthFinding> reasons = shortages.get();
-        if (!reasons.isEmpty() && mayLog()) {
+        if (!reasons.isEmpty() && logLines.tryAcquire(Time.SYSTEM.hiResClockMs())) {
             LOG.warn(
                     "Topics such as {} are not created on first use, because {}",
                     topic,
                     reasons.getFirst().sentence());
         }
         return reasons.isEmpty();
-    }
-
-    private synchronized boolean mayLog() {
-        return logged.tryAcquire(Time.SYSTEM.hiResClockMs());
     }
 }

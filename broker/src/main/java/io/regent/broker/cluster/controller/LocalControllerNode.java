@@ -186,7 +186,8 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 config.deleteTopicEnable(),
                 config.leaderImbalancePerBrokerPercentage(),
                 BrokerIdentity.protocolLevel(config),
-                config.getLong(RegentConfigs.LEADER_RECOVERY_TIMEOUT_MS_CONFIG));
+                config.getLong(RegentConfigs.LEADER_RECOVERY_TIMEOUT_MS_CONFIG),
+                ControllerSettings.DEFAULT_HANDOVER_STEP);
     }
 
     /** @param unregistered see {@link LinkSettings} */

@@ -24,7 +24,6 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
 import org.apache.kafka.common.config.SecurityConfig;
 import org.apache.kafka.common.config.SslConfigs;
-import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
@@ -100,7 +99,8 @@ record BoringSsl(ListenerName listener) implements TlsContext.Substitute {
             return Optional.of("ssl.protocol or the JVM's security settings restrict TLS");
         }
         if (configured.keystore() == null
-                || onlyKey(configured.keystore(), keyPassword(values)).isEmpty()) {
+                || onlyKey(configured.keystore(), TlsContext.keyPassword(values))
+                        .isEmpty()) {
             return Optional.of("its key store does not hold exactly one key, of type RSA or EC, that can be read");
         }
         return OpenSsl.isAvailable() ? Optional.empty() : Optional.of("its library cannot be loaded on this system");
@@ -125,17 +125,11 @@ record BoringSsl(ListenerName listener) implements TlsContext.Substitute {
                 .findFirst();
     }
 
-    /** As in Kafka, the store's password opens the keys unless they have their own. Null if there is neither. */
-    private static char[] keyPassword(Map<String, ?> values) {
-        Object own = values.get(SslConfigs.SSL_KEY_PASSWORD_CONFIG);
-        Object password = own == null ? values.get(SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG) : own;
-        return password == null ? null : ((Password) password).value().toCharArray();
-    }
-
     /** The collector frees it, once a renewal has replaced it and its last connection has closed. */
     private static SslContext context(SslEngineFactory configured, Map<String, ?> values)
             throws GeneralSecurityException, IOException {
-        KeyEntry own = onlyKey(configured.keystore(), keyPassword(values)).orElseThrow();
+        KeyEntry own =
+                onlyKey(configured.keystore(), TlsContext.keyPassword(values)).orElseThrow();
         KeyManagerFactory keys =
                 OpenSslX509KeyManagerFactory.newKeyless(own.chain().toArray(X509Certificate[]::new));
         SSLEngine model = configured.createServerSslEngine(null, -1);

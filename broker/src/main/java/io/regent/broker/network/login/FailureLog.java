@@ -2,6 +2,7 @@ package io.regent.broker.network.login;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.regent.common.AttemptLimit;
 import io.regent.common.ExceptionText;
 import io.regent.common.Printable;
 import java.net.InetSocketAddress;
@@ -27,12 +28,7 @@ final class FailureLog {
     private static final Pattern QUOTED_MESSAGE = Pattern.compile("(?<=message format).*", Pattern.DOTALL);
 
     private final ListenerName listener;
-
-    @GuardedBy("this")
-    private long windowStartNs;
-
-    @GuardedBy("this")
-    private int lines;
+    private final AttemptLimit lines = new AttemptLimit(LINES_PER_WINDOW, TimeUnit.NANOSECONDS.toMillis(WINDOW_NS));
 
     @GuardedBy("this")
     private long omitted;
@@ -42,15 +38,10 @@ final class FailureLog {
     }
 
     synchronized void report(InetSocketAddress peer, String reason, long nowNs) {
-        if (lines == 0 || nowNs - windowStartNs >= WINDOW_NS) {
-            windowStartNs = nowNs;
-            lines = 0;
-        }
-        if (lines == LINES_PER_WINDOW) {
+        if (!lines.tryAcquire(TimeUnit.NANOSECONDS.toMillis(nowNs))) {
             omitted++;
             return;
         }
-        lines++;
         LOG.info(
                 "Failed authentication with {}:{} on listener {}: {}. Closing the connection.{}",
                 peer.getAddress().getHostAddress(),

@@ -11,11 +11,7 @@ import java.security.SignatureException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.apache.kafka.common.config.SslConfigs;
-import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 
 /**
@@ -38,7 +34,7 @@ final class KeyPairs {
         }
         try {
             for (String alias : Collections.list(store.aliases())) {
-                if (store.getKey(alias, password(values)) instanceof PrivateKey key
+                if (store.getKey(alias, TlsContext.keyPassword(values)) instanceof PrivateKey key
                         && SIGNATURES.containsKey(key.getAlgorithm())
                         && store.getCertificate(alias) instanceof X509Certificate certificate
                         && !isPair(key, certificate.getPublicKey())) {
@@ -50,15 +46,6 @@ final class KeyPairs {
         } catch (GeneralSecurityException | ProviderException cannotBeChecked) {
             return Optional.empty();
         }
-    }
-
-    private static char[] password(Map<String, ?> values) {
-        return Stream.of(SslConfigs.SSL_KEY_PASSWORD_CONFIG, SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG)
-                .map(key -> (Password) values.get(key))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .map(password -> password.value().toCharArray())
-                .orElse(null);
     }
 
     private static boolean isPair(PrivateKey key, PublicKey certified) throws GeneralSecurityException {

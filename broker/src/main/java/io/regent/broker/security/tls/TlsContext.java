@@ -12,6 +12,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.SslConfigs;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ConnectionMode;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.SslFactory;
@@ -199,5 +201,12 @@ public final class TlsContext implements AutoCloseable {
     @Override
     public synchronized void close() {
         factory.close();
+    }
+
+    /** As in Kafka, the store's password opens the keys unless they have their own. Null if there is neither. */
+    public static char[] keyPassword(Map<String, ?> values) {
+        Object own = values.get(SslConfigs.SSL_KEY_PASSWORD_CONFIG);
+        Object password = own == null ? values.get(SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG) : own;
+        return password == null ? null : ((Password) password).value().toCharArray();
     }
 }

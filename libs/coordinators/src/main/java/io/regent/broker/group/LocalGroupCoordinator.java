@@ -1,5 +1,6 @@
 package io.regent.broker.group;
 
+import com.google.common.base.Throwables;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.budget.StateBudget;
@@ -109,7 +110,8 @@ public final class LocalGroupCoordinator implements AutoCloseable {
             ExpiryClock clock,
             GroupContext context) {
         AbstractConfig config = settings.broker();
-        this.timer = new DrivenTimer("group-coordinator-reaper", new SystemTimer("group-coordinator"));
+        this.timer = new DrivenTimer(
+                "group-coordinator-reaper", new SystemTimer("group-coordinator"), Throwables::throwIfUnchecked);
         this.lastTopics = new AtomicReference<>(context.topics());
         this.logs = logs;
         this.standby = standby;

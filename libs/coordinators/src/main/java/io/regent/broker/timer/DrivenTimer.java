@@ -2,6 +2,7 @@ package io.regent.broker.timer;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
 
@@ -16,18 +17,24 @@ public final class DrivenTimer implements Timer {
     private final Timer timer;
     private final Thread thread;
 
-    public DrivenTimer(String threadName, Timer timer) {
+    /**
+     * @param onFailure gets whatever the timer throws while its clock advances. The thread continues unless this throws
+     *     too
+     */
+    public DrivenTimer(String threadName, Timer timer, Consumer<Throwable> onFailure) {
         this.timer = timer;
-        this.thread = Thread.ofPlatform().daemon().name(threadName).start(() -> drive(timer));
+        this.thread = Thread.ofPlatform().daemon().name(threadName).start(() -> drive(timer, onFailure));
     }
 
-    private static void drive(Timer timer) {
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
+    private static void drive(Timer timer, Consumer<Throwable> onFailure) {
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
                 timer.advanceClock(WAIT_MS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (RuntimeException | Error e) {
+                onFailure.accept(e);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -235,12 +235,8 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     /** An error in one task must not keep the others from running. */
     private static void runGuarded(Runnable task) {
-        try {
-            task.run();
-        } catch (Throwable e) {
-            EssentialThreads.taskFailed(e);
-            LOG.error("A task of the transaction coordinator failed; continuing with the next one", e);
-        }
+        EssentialThreads.runTask(
+                task, LOG, "A task of the transaction coordinator failed; continuing with the next one");
     }
 
     /** Fails all pending requests and stops the threads. */

@@ -1,12 +1,13 @@
 package io.regent.broker.log;
 
 import com.google.common.base.Throwables;
+import io.regent.common.AttemptLimit;
 import java.io.IOException;
 import java.nio.channels.Pipe;
+import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +24,7 @@ public final class FileShortage {
     public static final long RETRY_MS = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(FileShortage.class);
-    private static final long LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
-    private static final AtomicLong NEXT_LOG_NS = new AtomicLong(System.nanoTime());
+    private static final AttemptLimit LOG_LINES = AttemptLimit.oncePer(Duration.ofSeconds(10));
 
     private FileShortage() {}
 
@@ -63,9 +63,7 @@ public final class FileShortage {
 
     /** Logs the shortage at a bounded rate. */
     public static void report(String what, Throwable failure) {
-        long nowNs = System.nanoTime();
-        long dueNs = NEXT_LOG_NS.get();
-        if (nowNs - dueNs >= 0 && NEXT_LOG_NS.compareAndSet(dueNs, nowNs + LOG_INTERVAL_NS)) {
+        if (LOG_LINES.tryAcquire(Time.SYSTEM.hiResClockMs())) {
             LOG.warn("{}", describe(what, failure));
         }
     }

@@ -47,12 +47,7 @@ final class ExecutorThread implements SessionThread, AutoCloseable {
     }
 
     private static void run(Runnable task) {
-        try {
-            task.run();
-        } catch (Throwable e) {
-            EssentialThreads.taskFailed(e);
-            LOG.error("Unexpected error on the ZooKeeper session's thread", e);
-        }
+        EssentialThreads.runTask(task, LOG, "Unexpected error on the ZooKeeper session's thread");
     }
 
     /**

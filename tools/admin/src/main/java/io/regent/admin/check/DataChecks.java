@@ -39,7 +39,7 @@ final class DataChecks {
                         "znode-unreadable",
                         Level.ERROR,
                         "These znodes cannot be parsed, so the controller would not manage what they describe: "
-                                + Findings.some(described) + ".",
+                                + Finding.some(described) + ".",
                         "Repair or delete them."));
     }
 
@@ -55,7 +55,7 @@ final class DataChecks {
                         Level.WARNING,
                         "These znodes are larger than the " + WriteLimits.MAX_ZNODE_BYTES
                                 + " bytes that Regent writes, so requests that enlarge them would be refused: "
-                                + Findings.some(described) + ".",
+                                + Finding.some(described) + ".",
                         "Split such topics, and let large reassignments finish first."));
     }
 
@@ -89,7 +89,7 @@ final class DataChecks {
                     "reassignment-running",
                     Level.WARNING,
                     "These partitions are being reassigned, which a new controller would continue: "
-                            + Findings.some(moving) + ".",
+                            + Finding.some(moving) + ".",
                     "Let the reassignment finish first, so that only one thing changes at a time."));
         }
         if (!throttled.isEmpty()) {
@@ -98,7 +98,7 @@ final class DataChecks {
                     Level.WARNING,
                     THROTTLED_REPLICAS.getFirst(),
                     "Replication is throttled for these topics, which also slows replicas that catch up after a restart: "
-                            + Findings.some(throttled) + ".",
+                            + Finding.some(throttled) + ".",
                     "When no reassignment needs the throttle, remove it with \"regent topic alter TOPIC --delete-config "
                             + String.join(",", THROTTLED_REPLICAS) + " --execute\"."));
         }

@@ -47,9 +47,4 @@ public final class Findings {
         String line = String.valueOf(message).strip().replaceAll("\\s*\\R\\s*", "; ");
         return line.endsWith(".") || line.endsWith("?") ? line : line + ".";
     }
-
-    /** The first names, and how many more there are. */
-    public static String some(Collection<?> names) {
-        return Finding.some(names);
-    }
 }

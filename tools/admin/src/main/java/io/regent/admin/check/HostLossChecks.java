@@ -94,7 +94,7 @@ final class HostLossChecks {
 
     private static Finding ofUnknown(List<String> servers, List<Detection> detections) {
         return finding(
-                "ZooKeeper at " + Findings.some(servers) + " does not report its times. If it has the usual "
+                "ZooKeeper at " + Finding.some(servers) + " does not report its times. If it has the usual "
                         + consequences(EnsembleTimes.USUAL, detections),
                 "Add conf to its 4lw.commands.whitelist, so that this check can read them. If they are the usual ones, set "
                         + change(EnsembleTimes.USUAL, detections));

@@ -79,7 +79,7 @@ final class MemberChecks {
         if (topics.isEmpty() || seen.brokers().containsKey(id)) {
             return Optional.empty();
         }
-        String message = "Id " + id + " is that of an absent broker with replicas of " + Findings.some(topics);
+        String message = "Id " + id + " is that of an absent broker with replicas of " + Finding.some(topics);
         return seen.config().hasBrokerRole()
                 ? about(id, "id-has-replicas", Level.INFO, message + "; this node would host them.", "")
                 : about(
@@ -132,7 +132,7 @@ final class MemberChecks {
                 "listeners-differ",
                 Level.WARNING,
                 "Only some brokers would advertise "
-                        + Findings.some(gaps.stream()
+                        + Finding.some(gaps.stream()
                                 .map(ListenerGap::listener)
                                 .distinct()
                                 .toList())

@@ -66,7 +66,7 @@ record OperationsPreview(List<Move> unsettled, boolean heals) {
                 "takeover-plan",
                 Level.WARNING,
                 "A takeover would " + verb + " " + Units.count(moves.size(), "move") + " of the stored plan "
-                        + head.id() + ": " + Findings.some(moves) + ".",
+                        + head.id() + ": " + Finding.some(moves) + ".",
                 "See the plan with \"regent replicas status\"."
                         + (head.command() == PlanHead.Command.RUN
                                 ? " If it should not run, pause or cancel it first."
@@ -90,7 +90,7 @@ record OperationsPreview(List<Move> unsettled, boolean heals) {
                 image.marks().maintenance().keySet(),
                 "A takeover would move leaders, such as that of " + partition
                         + ", away from the brokers in maintenance: "
-                        + Findings.some(image.marks().maintenance().keySet()) + ".",
+                        + Finding.some(image.marks().maintenance().keySet()) + ".",
                 "If the maintenance is over, end it with \"regent maintenance leave\"."));
     }
 
@@ -106,7 +106,7 @@ record OperationsPreview(List<Move> unsettled, boolean heals) {
                 Level.WARNING,
                 RegentConfigs.HEALING_ENABLE_CONFIG,
                 "After a takeover and its delay, healing may replace the replicas of the brokers that are down: "
-                        + Findings.some(dead) + ".",
+                        + Finding.some(dead) + ".",
                 "Start the brokers that are down, or disable healing on this node."));
     }
 }

@@ -1,6 +1,6 @@
 package io.regent.admin.check;
 
-import com.google.common.collect.ImmutableMap;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonText;
 import io.regent.admin.output.JsonValues;
 import io.regent.common.Printable;
@@ -62,15 +62,10 @@ public record Report(List<Finding> findings) {
 
     /** The fields of the JSON. */
     public Map<String, Object> document() {
-        return ImmutableMap.of(
-                "errors",
-                count(Level.ERROR),
-                "unknown",
-                count(Level.UNKNOWN),
-                "warnings",
-                count(Level.WARNING),
-                "findings",
-                findings.stream().map(Report::fields).toList());
+        return Document.of("errors", count(Level.ERROR))
+                .with("unknown", count(Level.UNKNOWN))
+                .with("warnings", count(Level.WARNING))
+                .with("findings", findings.stream().map(Report::fields).toList());
     }
 
     private static Map<String, Object> fields(Finding finding) {

@@ -72,9 +72,9 @@ final class RightsChecks {
                 "right-missing",
                 Level.WARNING,
                 topicsByBroker.keySet(),
-                "This node is denied " + right.description() + (topics.isEmpty() ? "" : " " + Findings.some(topics))
+                "This node is denied " + right.description() + (topics.isEmpty() ? "" : " " + Finding.some(topics))
                         + (topicsByBroker.size() == 1 ? " by broker " : " by brokers ")
-                        + Findings.some(topicsByBroker.keySet()) + ". " + right.consequence(),
+                        + Finding.some(topicsByBroker.keySet()) + ". " + right.consequence(),
                 right.remedy(principal));
     }
 }

@@ -31,8 +31,7 @@ final class StoredSettingChecks {
                         .forEach(setting -> topics.computeIfAbsent(setting, first -> new TreeSet<>())
                                 .add(topic.name())));
         return topics.keySet().stream()
-                .map(setting ->
-                        finding(setting, setting.isCritical(hasLogs), ": " + Findings.some(topics.get(setting))))
+                .map(setting -> finding(setting, setting.isCritical(hasLogs), ": " + Finding.some(topics.get(setting))))
                 .toList();
     }
 

@@ -66,7 +66,7 @@ final class TakeoverPreview {
                     Findings.of(
                             "takeover-writes",
                             Level.WARNING,
-                            "A takeover would change " + kafkas.size() + " of Kafka's znodes: " + Findings.some(kafkas)
+                            "A takeover would change " + kafkas.size() + " of Kafka's znodes: " + Finding.some(kafkas)
                                     + ".",
                             "Run the check again; if this remains, find out why the present controller has not made these changes."));
         }
@@ -76,14 +76,14 @@ final class TakeoverPreview {
                     "takeover-warning",
                     Level.WARNING,
                     "A takeover would warn: "
-                            + Findings.some(decision.followUps().warnings()) + ".",
+                            + Finding.some(decision.followUps().warnings()) + ".",
                     "Correct what the warning names."));
         }
         if (!own.isEmpty()) {
             findings.add(Findings.of(
                     "takeover-own-znodes",
                     Level.INFO,
-                    "A takeover would change Regent's own znodes, which Kafka ignores: " + Findings.some(own) + ".",
+                    "A takeover would change Regent's own znodes, which Kafka ignores: " + Finding.some(own) + ".",
                     ""));
         }
         return findings;
@@ -109,7 +109,7 @@ final class TakeoverPreview {
         byReason.forEach((reason, partitions) -> findings.add(Findings.of(
                 "takeover-partitions",
                 Level.WARNING,
-                "A takeover would change the state of " + Findings.some(partitions) + " (" + reason + ").",
+                "A takeover would change the state of " + Finding.some(partitions) + " (" + reason + ").",
                 LET_IT_SETTLE)));
         return findings;
     }
@@ -134,7 +134,7 @@ final class TakeoverPreview {
                     "takeover-unclean-election",
                     Level.ERROR,
                     "unclean.leader.election.enable",
-                    "A takeover would elect leaders outside the ISR, which may lose records: " + Findings.some(unclean)
+                    "A takeover would elect leaders outside the ISR, which may lose records: " + Finding.some(unclean)
                             + ".",
                     "Start a broker of the ISR first, or disable unclean elections."));
         }
@@ -144,7 +144,7 @@ final class TakeoverPreview {
                         "takeover-partitions",
                         Level.WARNING,
                         "A takeover would compare the logs of the replicas to elect a leader for "
-                                + Findings.some(compared) + ".",
+                                + Finding.some(compared) + ".",
                         LET_IT_SETTLE));
     }
 }

@@ -109,7 +109,7 @@ public record ZooKeeperRights(SortedMap<String, List<ACL>> acls, Set<Id> proven,
                     "zookeeper-acl",
                     Level.ERROR,
                     ZkSecurity.JAAS_CONFIG,
-                    "ZooKeeper's ACLs do not let this node write " + Findings.some(doubtful.get(true)) + ".",
+                    "ZooKeeper's ACLs do not let this node write " + Finding.some(doubtful.get(true)) + ".",
                     "Give this node the same ZooKeeper login as the brokers."));
         }
         if (!doubtful.get(false).isEmpty()) {
@@ -117,7 +117,7 @@ public record ZooKeeperRights(SortedMap<String, List<ACL>> acls, Set<Id> proven,
                     "zookeeper-acl",
                     Level.UNKNOWN,
                     ZkSecurity.JAAS_CONFIG,
-                    "Only certain identities may write " + Findings.some(doubtful.get(false))
+                    "Only certain identities may write " + Finding.some(doubtful.get(false))
                             + ", and reading does not show whether this node has one of them.",
                     "Compare the ACLs of these znodes with this node's ZooKeeper login."));
         }

@@ -1,6 +1,7 @@
 package io.regent.admin.disk;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.common.AtomicFiles;
 import io.regent.common.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -21,30 +22,27 @@ public final class DurableFiles {
 
     /** Replaces a file by one that only the current user can read. */
     public static void write(Path file, byte[] content) throws IOException {
-        finish(PrivateFiles.create(begin(file)), content, file);
+        replace(file, content, PrivateFiles::create);
     }
 
     /** Likewise, but what root writes goes to the owner of the model, since Kafka seldom runs as root. */
     public static void write(Path file, byte[] content, Path model) throws IOException {
-        Path next = PrivateFiles.create(begin(file));
-        handOver(next, model);
-        finish(next, content, file);
+        replace(file, content, next -> handOver(PrivateFiles.create(next), model));
     }
 
     /** Replaces a file that holds no secret, and keeps its owner and permissions. */
     public static void rewrite(Path file, byte[] content) throws IOException {
-        finish(Files.copy(file, begin(file), StandardCopyOption.COPY_ATTRIBUTES), content, file);
+        replace(file, content, next -> Files.copy(file, next, StandardCopyOption.COPY_ATTRIBUTES));
     }
 
-    private static Path begin(Path file) throws IOException {
-        Files.deleteIfExists(unfinished(file));
-        return unfinished(file);
-    }
-
-    private static void finish(Path next, byte[] content, Path file) throws IOException {
-        Files.write(next, content, StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS);
-        Utils.flushFileIfExists(next);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    /** @param creation creates the unfinished file with its owner and permissions */
+    private static void replace(Path file, byte[] content, AtomicFiles.Content creation) throws IOException {
+        AtomicFiles.replace(file, unfinished(file).getFileName().toString(), next -> {
+            Files.deleteIfExists(next);
+            creation.writeTo(next);
+            Files.write(next, content, StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS);
+            Utils.flushFileIfExists(next);
+        });
         Utils.flushDir(parent(file));
     }
 

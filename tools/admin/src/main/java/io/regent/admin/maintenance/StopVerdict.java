@@ -1,12 +1,12 @@
 package io.regent.admin.maintenance;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.Units;
 import io.regent.admin.operations.ClusterBrokers;
 import io.regent.admin.operations.ClusterSpace;
 import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.controller.zk.shared.OperationZnodes;
@@ -124,24 +124,22 @@ public record StopVerdict(
                 : "have " + risk.remaining().size() + " in sync, below min.insync.replicas=" + risk.minIsr();
     }
 
-    public ImmutableMap.Builder<String, Object> document() {
-        return ImmutableMap.<String, Object>builder()
-                .put("brokers", brokers)
-                .put("safe", isSafe())
-                .put("othersInMaintenance", others)
-                .put("atRisk", Lists.transform(check.atRisk(), StopVerdict::document))
-                .put("neverSafe", Lists.transform(check.neverSafe(), StopVerdict::document))
-                .put("unchecked", unchecked);
+    public Document document() {
+        return Document.of("brokers", brokers)
+                .with("safe", isSafe())
+                .with("othersInMaintenance", others)
+                .with("atRisk", Lists.transform(check.atRisk(), StopVerdict::document))
+                .with("neverSafe", Lists.transform(check.neverSafe(), StopVerdict::document))
+                .with("unchecked", unchecked);
     }
 
     private static Map<String, Object> document(RestartCheck.Risk risk) {
         return Output.about(risk.partition())
-                .put("risk", risk.goesOffline() ? "offline" : "below-min-isr")
-                .put("replicas", risk.replicas())
-                .put("isr", risk.isr())
-                .put("remaining", risk.remaining())
-                .put("shortOfSpace", risk.shortOfSpace())
-                .put("minIsr", risk.minIsr())
-                .buildOrThrow();
+                .with("risk", risk.goesOffline() ? "offline" : "below-min-isr")
+                .with("replicas", risk.replicas())
+                .with("isr", risk.isr())
+                .with("remaining", risk.remaining())
+                .with("shortOfSpace", risk.shortOfSpace())
+                .with("minIsr", risk.minIsr());
     }
 }

@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.Units;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonValues;
 import io.regent.admin.output.Output;
 import io.regent.controller.core.leadership.RestartCheck;
@@ -258,28 +259,29 @@ public record PlanReport(
 
     /** For {@link Output#result}. */
     public Map<String, Object> document() {
-        return ImmutableMap.of(
-                "plan",
-                summaryOf(stored, rate).map(this::document),
-                "controller",
-                controller(stored),
-                "drained",
-                stored.marks().drained(),
-                "draining",
-                draining.entrySet().stream()
-                        .map(each -> ImmutableMap.of("id", each.getKey(), "replicasLeft", each.getValue()))
-                        .toList(),
-                "healing",
-                healing.dead().keySet().stream().map(this::healingDocument).toList(),
-                "unreadable",
-                stored.unreadable());
+        return Document.of("plan", summaryOf(stored, rate).map(this::document))
+                .with("controller", controller(stored))
+                .with("drained", stored.marks().drained())
+                .with(
+                        "draining",
+                        draining.entrySet().stream()
+                                .map(each -> ImmutableMap.of("id", each.getKey(), "replicasLeft", each.getValue()))
+                                .toList())
+                .with(
+                        "healing",
+                        healing.dead().keySet().stream()
+                                .map(this::healingDocument)
+                                .toList())
+                .with("unreadable", stored.unreadable());
     }
 
     private Map<String, Object> healingDocument(int id) {
         HealingReport.DeadBroker broker = healing.dead().get(id);
-        record Healing(int id, boolean directory, int replicas, long dueMs, String state) {}
-        return JsonValues.fields(new Healing(
-                id, broker.isDirectory(), broker.replicas(), broker.dueMs(), JsonValues.word(broker.verdict())));
+        return Document.of("id", id)
+                .with("directory", broker.isDirectory())
+                .with("replicas", broker.replicas())
+                .with("dueMs", broker.dueMs())
+                .with("state", JsonValues.word(broker.verdict()));
     }
 
     /** The active controller, for a document. */
@@ -288,9 +290,6 @@ public record PlanReport(
     }
 
     private Map<String, Object> document(PlanSummary plan) {
-        return ImmutableMap.<String, Object>builder()
-                .putAll(plan.document(PlanSummary.OlderNames.OF_COMMANDS))
-                .put("blocked", blocked())
-                .buildOrThrow();
+        return plan.document(PlanSummary.OlderNames.OF_COMMANDS).with("blocked", blocked());
     }
 }

@@ -2,6 +2,7 @@ package io.regent.admin.operations;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonValues;
 import io.regent.admin.output.Output;
 import io.regent.metadata.ForeignRate;
@@ -80,34 +81,31 @@ public record PlanSummary(
     }
 
     /** The plan's fields for {@link JsonValues}, as docs/reference/cluster-json.md describes them. */
-    public Map<String, Object> document(OlderNames older) {
-        return ImmutableMap.<String, Object>builder()
-                .put("id", head.id())
-                .put("origin", head.origin())
-                .put("createdMs", head.createdMs())
-                .put("state", hasRegentController || phase().hasEnded() ? phase() : "waiting-for-controller")
-                .putAll(
-                        older == OlderNames.OF_COMMANDS
-                                ? Map.of("phase", phase())
-                                : Map.of("created", head.createdMs()))
-                .put("stuck", isStuck())
-                .put("awaited", status.awaited())
-                .put("emptied", head.emptied())
-                .put("continues", head.continues())
-                .put("accepted", head.accepted().stream().map(PlanSummary::risk).toList())
-                .put("moves", counts(older))
-                .put("bytesDone", status.transfer().bytesDone())
-                .put("bytesTotal", status.transfer().bytesTotal())
-                .put("bytesPerSecond", isExecuted() ? status.transfer().bytesPerSecond() : 0)
-                .put("limitBytesPerSecond", head.bytesPerSecond())
-                .put("limitInForceBytesPerSecond", limitInForce())
-                .put("lowerRates", lowerRates().map(PlanSummary::rates))
-                .put("secondsLeft", secondsLeft())
-                .put("running", Lists.transform(status.running(), move -> running(move, older)))
-                .put("waiting", Lists.transform(status.waiting(), moves -> waiting(moves, older)))
-                .put("skipped", Lists.transform(status.firstSkipped(), PlanSummary::skipped))
-                .put("notes", status.notes())
-                .buildOrThrow();
+    public Document document(OlderNames older) {
+        return Document.of("id", head.id())
+                .with("origin", head.origin())
+                .with("createdMs", head.createdMs())
+                .with("state", hasRegentController || phase().hasEnded() ? phase() : "waiting-for-controller")
+                .with(older == OlderNames.OF_COMMANDS ? Map.of("phase", phase()) : Map.of("created", head.createdMs()))
+                .with("stuck", isStuck())
+                .with("awaited", status.awaited())
+                .with("emptied", head.emptied())
+                .with("continues", head.continues())
+                .with(
+                        "accepted",
+                        head.accepted().stream().map(PlanSummary::risk).toList())
+                .with("moves", counts(older))
+                .with("bytesDone", status.transfer().bytesDone())
+                .with("bytesTotal", status.transfer().bytesTotal())
+                .with("bytesPerSecond", isExecuted() ? status.transfer().bytesPerSecond() : 0)
+                .with("limitBytesPerSecond", head.bytesPerSecond())
+                .with("limitInForceBytesPerSecond", limitInForce())
+                .with("lowerRates", lowerRates().map(PlanSummary::rates))
+                .with("secondsLeft", secondsLeft())
+                .with("running", Lists.transform(status.running(), move -> running(move, older)))
+                .with("waiting", Lists.transform(status.waiting(), moves -> waiting(moves, older)))
+                .with("skipped", Lists.transform(status.firstSkipped(), PlanSummary::skipped))
+                .with("notes", status.notes());
     }
 
     /** The value of a field {@code lowerRates}. */
@@ -121,38 +119,34 @@ public record PlanSummary(
     }
 
     private Map<String, Object> counts(OlderNames older) {
-        return ImmutableMap.<String, Object>builder()
-                .put("total", head.moveCount())
-                .put("done", status.done())
-                .put("running", status.runningCount())
-                .put("pending", status.pending(head))
-                .putAll(onlyInCommands(older, "waiting", status.pending(head)))
-                .put("skipped", status.skipped())
-                .buildOrThrow();
+        return Document.of("total", head.moveCount())
+                .with("done", status.done())
+                .with("running", status.runningCount())
+                .with("pending", status.pending(head))
+                .with(onlyInCommands(older, "waiting", status.pending(head)))
+                .with("skipped", status.skipped());
     }
 
     private static Map<String, Object> running(PlanStatus.Running move, OlderNames older) {
         return Output.about(move.partition())
-                .put("from", move.from())
-                .put("to", move.to())
-                .put("source", Optional.of(move.leader()).filter(id -> id != PartitionState.NO_LEADER))
-                .putAll(onlyInCommands(older, "leader", move.leader()))
-                .put("bytesDone", move.bytesDone())
-                .put("bytesTotal", move.bytesTotal())
-                .put("obstacle", move.obstacle())
-                .buildOrThrow();
+                .with("from", move.from())
+                .with("to", move.to())
+                .with("source", Optional.of(move.leader()).filter(id -> id != PartitionState.NO_LEADER))
+                .with(onlyInCommands(older, "leader", move.leader()))
+                .with("bytesDone", move.bytesDone())
+                .with("bytesTotal", move.bytesTotal())
+                .with("obstacle", move.obstacle());
     }
 
     private static Map<String, Object> waiting(PlanStatus.Waiting waiting, OlderNames older) {
         return Output.about(waiting.example())
-                .putAll(onlyInCommands(older, "example", waiting.example()))
-                .put("moves", waiting.moves())
-                .put("reason", waiting.reason())
-                .buildOrThrow();
+                .with(onlyInCommands(older, "example", waiting.example()))
+                .with("moves", waiting.moves())
+                .with("reason", waiting.reason());
     }
 
     private static Map<String, Object> skipped(PlanStatus.Skipped skipped) {
-        return Output.about(skipped.partition()).put("reason", skipped.reason()).buildOrThrow();
+        return Output.about(skipped.partition()).with("reason", skipped.reason());
     }
 
     private static Map<String, Object> onlyInCommands(OlderNames older, String name, Object value) {

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.util.AbstractMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** A JSON object that is being built. Its fields keep their order. One thread. */
@@ -23,7 +24,12 @@ public final class Document extends AbstractMap<String, Object> {
         return this;
     }
 
-    public Document with(Document more) {
+    /** Omits the field if the value is empty, whereas {@link #with(String, Object)} writes null. */
+    public Document withPresent(String name, Optional<?> value) {
+        return value.isPresent() ? with(name, value.get()) : this;
+    }
+
+    public Document with(Map<String, ?> more) {
         fields.putAll(more);
         return this;
     }

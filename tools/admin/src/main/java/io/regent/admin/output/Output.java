@@ -2,7 +2,6 @@ package io.regent.admin.output;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Joiner;
-import com.google.common.collect.ImmutableMap;
 import io.regent.admin.common.Home;
 import io.regent.common.Printable;
 import io.regent.metadata.PartitionId;
@@ -95,16 +94,12 @@ public final class Output {
     }
 
     /** The first fields of a JSON object about this partition. */
-    public static ImmutableMap.Builder<String, Object> about(PartitionId partition) {
-        return ImmutableMap.<String, Object>builder()
-                .put("topic", partition.topic())
-                .put("partition", partition.partition());
+    public static Document about(PartitionId partition) {
+        return Document.of("topic", partition.topic()).with("partition", partition.partition());
     }
 
     /** As JSON objects. */
-    public static List<Map<String, Object>> partitions(List<PartitionId> partitions) {
-        return partitions.stream()
-                .<Map<String, Object>>map(partition -> about(partition).buildOrThrow())
-                .toList();
+    public static List<Document> partitions(List<PartitionId> partitions) {
+        return partitions.stream().map(Output::about).toList();
     }
 }

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A value that costs the brokers some work. It is read only when somebody asks, one reading serves all who ask, and the
- * interval between readings grows with their duration. Any thread.
+ * Keeps the {@link Latest} value of a source that blocks, and that costs the brokers some work. The interval between
+ * readings grows with their duration, and a source that nobody needs is released. Any thread.
  */
 public final class Reading<T> {
     // Operators configure the level by this name.
@@ -39,12 +39,6 @@ public final class Reading<T> {
     private static final long KEEP_MS = 120_000;
 
     /**
-     * How long callers wait for a reading, from its start, if a recent value exists. This is enough for healthy
-     * brokers.
-     */
-    private static final long SHORT_WAIT_MS = 100;
-
-    /**
      * The wait if no recent value exists. It exceeds {@link BrokerCalls#MIN_PATIENCE_MS}, and leaves time to respond
      * within a second.
      */
@@ -65,46 +59,31 @@ public final class Reading<T> {
     private final Source<T> source;
     private final Executor threads;
     private final LongSupplier clockMs;
+    private final Latest<Sample<T>> latest;
+    private volatile long intervalMs = MIN_INTERVAL_MS;
 
     // Guarded by this.
-    private CompletableFuture<Void> newest = CompletableFuture.completedFuture(null);
     private long startedMs;
-    private long waitMs;
     private long lastDurationMs;
-    private long intervalMs = MIN_INTERVAL_MS;
-    private Optional<Sample<T>> sample = Optional.empty();
-    private long sampledMs;
 
     /** @param clockMs a monotonic clock, with any origin */
     Reading(Source<T> source, Executor threads, LongSupplier clockMs) {
         this.source = source;
         this.threads = threads;
         this.clockMs = clockMs;
-        this.startedMs = clockMs.getAsLong() - MIN_INTERVAL_MS;
+        this.latest = new Latest<>(this::start, this::pace, clockMs);
     }
 
     /** Starts a reading if one is due, so that it runs while the caller does other work before {@link #get}. */
-    public synchronized void refresh() {
-        long nowMs = clockMs.getAsLong();
-        if (newest.isDone() && nowMs - startedMs >= intervalMs) {
-            waitMs = sample.isPresent() && nowMs - sampledMs < 2 * intervalMs ? SHORT_WAIT_MS : LONG_WAIT_MS;
-            startedMs = nowMs;
-            try {
-                newest = CompletableFuture.runAsync(() -> read(nowMs), threads);
-            } catch (RejectedExecutionException e) {
-                LOG.debug("Did not start a reading of the brokers, since the admin endpoint is closing", e);
-            }
-        }
+    public void refresh() {
+        latest.refresh();
     }
 
     /**
      * Returns the current value, possibly after a short wait. The result is empty if the value is missing or outdated.
      */
     public Optional<Sample<T>> get() {
-        await();
-        synchronized (this) {
-            return sample.filter(found -> clockMs.getAsLong() - sampledMs <= 2 * intervalMs + GRACE_MS);
-        }
+        return latest.read().join();
     }
 
     /**
@@ -112,23 +91,25 @@ public final class Reading<T> {
      * longer than the wait.
      */
     public Optional<Sample<T>> getOrLast() {
-        await();
-        synchronized (this) {
-            return sample;
+        return get().or(() -> latest.notOlderThan(Long.MAX_VALUE));
+    }
+
+    private Latest.Pace pace() {
+        return new Latest.Pace(intervalMs, 2 * intervalMs, 2 * intervalMs + GRACE_MS, LONG_WAIT_MS);
+    }
+
+    private synchronized CompletableFuture<Optional<Sample<T>>> start() {
+        long nowMs = clockMs.getAsLong();
+        startedMs = nowMs;
+        try {
+            return CompletableFuture.supplyAsync(() -> read(nowMs), threads);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("Did not start a reading of the brokers, since the admin endpoint is closing", e);
+            return CompletableFuture.completedFuture(Optional.empty());
         }
     }
 
-    private void await() {
-        CompletableFuture<Void> done;
-        synchronized (this) {
-            refresh();
-            done = newest.copy()
-                    .completeOnTimeout(null, startedMs + waitMs - clockMs.getAsLong(), TimeUnit.MILLISECONDS);
-        }
-        done.join();
-    }
-
-    private void read(long startMs) {
+    private Optional<Sample<T>> read(long startMs) {
         long atMs = System.currentTimeMillis();
         Optional<T> value = Optional.empty();
         try {
@@ -139,28 +120,26 @@ public final class Reading<T> {
         } catch (RuntimeException e) {
             LOG.error("A reading of the brokers failed unexpectedly; its values are shown as not known", e);
         }
-        ended(value.map(found -> new Sample<>(found, atMs)), startMs);
+        if (value.isPresent()) {
+            adaptInterval(clockMs.getAsLong() - startMs);
+        } else if (latest.notOlderThan(KEEP_MS).isEmpty()) {
+            latest.forget();
+        }
         CompletableFuture.delayedExecutor(KEEP_MS, TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(() -> releaseIfLast(startMs));
+        return value.map(found -> new Sample<>(found, atMs));
     }
 
-    private synchronized void ended(Optional<Sample<T>> found, long startMs) {
-        long nowMs = clockMs.getAsLong();
-        if (found.isPresent()) {
-            // One slow reading says little: it may have loaded classes, logged in, or met a hung broker.
-            long usualMs = Math.min(lastDurationMs, nowMs - startMs);
-            intervalMs = Math.clamp(usualMs * INTERVAL_PER_DURATION, MIN_INTERVAL_MS, MAX_INTERVAL_MS);
-            lastDurationMs = nowMs - startMs;
-            LOG.debug(
-                    "{} took {} ms; the next one is due after {} ms",
-                    source.getClass().getSimpleName(),
-                    lastDurationMs,
-                    intervalMs);
-            sample = found;
-            sampledMs = nowMs;
-        } else if (nowMs - sampledMs > KEEP_MS) {
-            sample = Optional.empty();
-        }
+    private synchronized void adaptInterval(long durationMs) {
+        // One slow reading says little: it may have loaded classes, logged in, or met a hung broker.
+        long usualMs = Math.min(lastDurationMs, durationMs);
+        intervalMs = Math.clamp(usualMs * INTERVAL_PER_DURATION, MIN_INTERVAL_MS, MAX_INTERVAL_MS);
+        lastDurationMs = durationMs;
+        LOG.debug(
+                "{} took {} ms; the next one is due after {} ms",
+                source.getClass().getSimpleName(),
+                durationMs,
+                intervalMs);
     }
 
     private synchronized void releaseIfLast(long startMs) {
@@ -170,7 +149,7 @@ public final class Reading<T> {
     }
 
     synchronized void release() {
-        sample = Optional.empty();
+        latest.forget();
         source.release();
     }
 }

@@ -1,18 +1,17 @@
 package io.regent.admin.replicas;
 
 import com.google.common.base.Joiner;
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import io.regent.admin.common.Units;
 import io.regent.admin.operations.PlanRate;
 import io.regent.admin.operations.PlanReport;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.Move;
 import io.regent.metadata.Plan;
 import io.regent.metadata.PlanHead;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,9 +42,7 @@ public record ApplyReport(
 
     /** The JSON for a plan that was only approved, and so has no id. */
     public Map<String, Object> previewDocument() {
-        Map<String, Object> document = new LinkedHashMap<>(document(Optional.empty()));
-        document.put("id", Optional.empty());
-        return document;
+        return document(Optional.empty()).with("id", Optional.empty());
     }
 
     private List<String> describe(boolean isStored) {
@@ -110,27 +107,23 @@ public record ApplyReport(
     }
 
     /** For {@link Output#result}. */
-    public Map<String, Object> document(Optional<PlanReport> end) {
-        return ImmutableMap.<String, Object>builder()
-                .put("id", plan.map(each -> each.head().id()))
-                .put("moves", approval.moves().size())
-                .put("bytes", bytes())
-                .put("replaced", plan.flatMap(each -> before.openPlan()).map(PlanHead::id))
-                .put("lowerRates", rate.flatMap(PlanRate::document))
-                .put("inPlace", approval.inPlace())
-                .put("skipped", Lists.transform(approval.skipped(), ApplyReport::document))
-                .put("waiting", Lists.transform(approval.waiting(), ApplyReport::document))
-                .put("staying", Lists.transform(approval.staying(), ApplyReport::document))
-                .put("drain", drained)
-                .put("controller", PlanReport.controller(before))
-                .put("blocked", blocked())
-                .put("status", end.map(PlanReport::document))
-                .buildOrThrow();
+    public Document document(Optional<PlanReport> end) {
+        return Document.of("id", plan.map(each -> each.head().id()))
+                .with("moves", approval.moves().size())
+                .with("bytes", bytes())
+                .with("replaced", plan.flatMap(each -> before.openPlan()).map(PlanHead::id))
+                .with("lowerRates", rate.flatMap(PlanRate::document))
+                .with("inPlace", approval.inPlace())
+                .with("skipped", Lists.transform(approval.skipped(), ApplyReport::document))
+                .with("waiting", Lists.transform(approval.waiting(), ApplyReport::document))
+                .with("staying", Lists.transform(approval.staying(), ApplyReport::document))
+                .with("drain", drained)
+                .with("controller", PlanReport.controller(before))
+                .with("blocked", blocked())
+                .with("status", end.map(PlanReport::document));
     }
 
     private static Map<String, Object> document(Approval.Obstacle obstacle) {
-        return Output.about(obstacle.partition())
-                .put("reason", obstacle.reason())
-                .buildOrThrow();
+        return Output.about(obstacle.partition()).with("reason", obstacle.reason());
     }
 }

@@ -2,6 +2,7 @@ package io.regent.admin.replicas;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.regent.admin.common.CommandFailure;
+import io.regent.common.AtomicFiles;
 import io.regent.common.Printable;
 import io.regent.metadata.Move;
 import io.regent.metadata.Replicas;
@@ -14,7 +15,6 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.UUID;
@@ -46,16 +46,12 @@ public final class PlanWriter {
     }
 
     private static void replace(Path file, List<Move> moves, SortedSet<Integer> drain) throws IOException {
-        Path partial = file.resolveSibling(".regent-plan-" + UUID.randomUUID());
-        try {
+        AtomicFiles.replace(file, ".regent-plan-" + UUID.randomUUID(), partial -> {
             try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
                 print(out, moves, drain);
                 out.getFD().sync();
             }
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(partial);
-        }
+        });
     }
 
     private static void print(OutputStream bytes, List<Move> moves, SortedSet<Integer> drain) throws IOException {

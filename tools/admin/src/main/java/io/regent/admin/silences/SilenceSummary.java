@@ -1,8 +1,8 @@
 package io.regent.admin.silences;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.regent.admin.common.Units;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonValues;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.TextTable;
@@ -138,14 +138,15 @@ public final class SilenceSummary {
     }
 
     public Map<String, Object> document() {
-        return ImmutableMap.of(
-                "watchedMs", watchedMs(),
-                "heartbeatIntervalMs", restMs(),
-                "falseAlarmsByTimeoutMs", falseAlarms(episodes, rows.stream().anyMatch(Row::hasVote)),
-                "nodes", rows.stream().map(JsonValues::fields).toList(),
-                "silences", episodes.stream().map(JsonValues::fields).toList(),
-                "truncated", isTruncated(),
-                "unreadable", stored.unreadable());
+        return Document.of("watchedMs", watchedMs())
+                .with("heartbeatIntervalMs", restMs())
+                .with(
+                        "falseAlarmsByTimeoutMs",
+                        falseAlarms(episodes, rows.stream().anyMatch(Row::hasVote)))
+                .with("nodes", rows.stream().map(JsonValues::fields).toList())
+                .with("silences", episodes.stream().map(JsonValues::fields).toList())
+                .with("truncated", isTruncated())
+                .with("unreadable", stored.unreadable());
     }
 
     public List<String> lines() {

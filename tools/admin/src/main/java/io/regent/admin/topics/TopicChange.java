@@ -210,13 +210,9 @@ public record TopicChange(
                         settings.stream()
                                 .collect(ImmutableMap.toImmutableMap(
                                         Setting::key,
-                                        setting -> ImmutableMap.of(
-                                                "oldValue",
-                                                setting.from(),
-                                                "newValue",
-                                                setting.to(),
-                                                "defaults",
-                                                defaults.valuesOf(setting.key())))))
+                                        setting -> Document.of("oldValue", setting.from())
+                                                .with("newValue", setting.to())
+                                                .with("defaults", defaults.valuesOf(setting.key())))))
                 .with("recordsAtRisk", loss.map(RetentionLoss::records).orElse(OptionalLong.of(0)))
                 .with("warnings", warnings());
     }

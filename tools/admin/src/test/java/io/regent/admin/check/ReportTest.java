@@ -34,7 +34,7 @@ class ReportTest {
 
     @Test
     void longListsAreCut() {
-        assertThat(Findings.some(IntStream.range(0, 1_000).boxed().toList())).endsWith("8, 9 and 990 more");
+        assertThat(Finding.some(IntStream.range(0, 1_000).boxed().toList())).endsWith("8, 9 and 990 more");
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.regent.cli.client;
 
-import com.google.common.collect.ImmutableMap;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,16 +27,12 @@ public final class Outcomes {
 
     public void add(String name, String status, List<String> text, Map<String, ?> details) {
         lines.addAll(text);
-        documents.add(ImmutableMap.<String, Object>builder()
-                .put("name", name)
-                .put("status", status)
-                .putAll(details)
-                .buildOrThrow());
+        documents.add(Document.of("name", name).with("status", status).with(details));
     }
 
     public void fail(String name, String reason) {
         failures.add(reason);
-        documents.add(ImmutableMap.of("name", name, "status", "failed", "error", reason));
+        documents.add(Document.of("name", name).with("status", "failed").with("error", reason));
     }
 
     /** Adds a last line to the text, unless something has failed. */

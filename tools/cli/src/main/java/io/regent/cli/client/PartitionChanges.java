@@ -1,7 +1,6 @@
 package io.regent.cli.client;
 
 import com.google.common.base.CaseFormat;
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.output.Cells;
@@ -91,10 +90,7 @@ public final class PartitionChanges {
     public Document document(List<String> warnings) {
         var documents = Maps.transformEntries(
                 rows,
-                (partition, row) -> ImmutableMap.builder()
-                        .putAll(row)
-                        .put("error", Optional.ofNullable(errors.get(partition)))
-                        .buildOrThrow());
+                (partition, row) -> new Document().with(row).with("error", Optional.ofNullable(errors.get(partition))));
         return Document.of("partitions", documents.values()).with("warnings", warnings);
     }
 

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ActiveController;
 import io.regent.admin.connect.ZooKeeperView;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.TextTable;
 import io.regent.common.Printable;
 import io.regent.local.cluster.LocalCluster;
@@ -132,39 +133,26 @@ record ClusterStatus(String bootstrap, List<Node> nodes, ActiveController contro
     }
 
     Map<String, ?> document() {
-        return ImmutableMap.of(
-                "bootstrap",
-                bootstrap,
-                "controller",
-                Optional.of(controller)
-                        .filter(ActiveController::exists)
-                        .map(active -> ImmutableMap.of("id", active.brokerId(), "epoch", active.epoch())),
-                "problem",
-                problem,
-                "nodes",
-                nodes.stream().map(ClusterStatus::document).toList());
+        return Document.of("bootstrap", bootstrap)
+                .with(
+                        "controller",
+                        Optional.of(controller)
+                                .filter(ActiveController::exists)
+                                .map(active -> ImmutableMap.of("id", active.brokerId(), "epoch", active.epoch())))
+                .with("problem", problem)
+                .with("nodes", nodes.stream().map(ClusterStatus::document).toList());
     }
 
     private static Map<String, ?> document(Node node) {
-        return ImmutableMap.of(
-                "name",
-                node.label(),
-                "id",
-                Optional.of(node.name()).filter(NodeName::isBroker).map(NodeName::brokerId),
-                "address",
-                node.address(),
-                "state",
-                word(node.state()),
-                "registered",
-                node.registered(),
-                "pid",
-                node.pid(),
-                "log",
-                node.log(),
-                "page",
-                node.page(),
-                "mode",
-                node.mode());
+        return Document.of("name", node.label())
+                .with("id", Optional.of(node.name()).filter(NodeName::isBroker).map(NodeName::brokerId))
+                .with("address", node.address())
+                .with("state", word(node.state()))
+                .with("registered", node.registered())
+                .with("pid", node.pid())
+                .with("log", node.log())
+                .with("page", node.page())
+                .with("mode", node.mode());
     }
 
     private static String word(ProcessState state) {

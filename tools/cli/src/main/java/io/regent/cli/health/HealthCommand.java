@@ -1,6 +1,5 @@
 package io.regent.cli.health;
 
-import com.google.common.collect.ImmutableMap;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.Background;
@@ -200,13 +199,11 @@ public final class HealthCommand implements Callable<Integer> {
         options.output()
                 .result(
                         lines,
-                        ImmutableMap.<String, Object>builder()
-                                .put("healthy", problems.isEmpty())
-                                .put("problems", HealthFinding.sentences(problems))
-                                .put("warnings", HealthFinding.sentences(warnings))
-                                .put("findings", HealthReports.documents(problems, warnings))
-                                .putAll(details)
-                                .buildOrThrow());
+                        Document.of("healthy", problems.isEmpty())
+                                .with("problems", HealthFinding.sentences(problems))
+                                .with("warnings", HealthFinding.sentences(warnings))
+                                .with("findings", HealthReports.documents(problems, warnings))
+                                .with(details));
         return Output.exitCode(problems.isEmpty());
     }
 }

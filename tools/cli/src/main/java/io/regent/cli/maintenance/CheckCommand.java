@@ -27,7 +27,7 @@ final class CheckCommand implements Callable<Integer> {
     public Integer call() {
         try (OperatedCluster cluster = access.openZooKeeper()) {
             StopVerdict verdict = StopVerdict.read(brokers.get(), cluster.read(), cluster);
-            access.output().result(verdict.lines(), verdict.document().buildOrThrow());
+            access.output().result(verdict.lines(), verdict.document());
             return Output.exitCode(verdict.isSafe());
         }
     }

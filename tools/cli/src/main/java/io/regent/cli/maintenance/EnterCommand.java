@@ -166,9 +166,8 @@ final class EnterCommand implements Callable<Integer> {
 
     private static Map<String, Object> document(StopVerdict verdict, boolean isMarked, Handover handover) {
         return verdict.document()
-                .put("marked", isMarked)
-                .put("notMoved", Output.partitions(handover.pending()))
-                .put("noOtherLeader", Output.partitions(handover.irreplaceable()))
-                .buildOrThrow();
+                .with("marked", isMarked)
+                .with("notMoved", Output.partitions(handover.pending()))
+                .with("noOtherLeader", Output.partitions(handover.irreplaceable()));
     }
 }

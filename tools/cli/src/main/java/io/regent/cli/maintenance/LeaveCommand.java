@@ -1,7 +1,6 @@
 package io.regent.cli.maintenance;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
@@ -199,22 +198,13 @@ final class LeaveCommand implements Callable<Integer> {
     }
 
     private static Map<String, Object> document(Set<Integer> ids, Set<Integer> released, Recovery recovery) {
-        return ImmutableMap.of(
-                "brokers",
-                ids,
-                "complete",
-                recovery.isComplete(),
-                "released",
-                released,
-                "notLive",
-                recovery.notLive(),
-                "notInSync",
-                Output.partitions(recovery.notInSync()),
-                "notLeading",
-                Output.partitions(recovery.notLeading()),
-                "shortOfSpace",
-                Output.partitions(recovery.shortOfSpace()),
-                "leaderless",
-                Output.partitions(recovery.leaderless()));
+        return Document.of("brokers", ids)
+                .with("complete", recovery.isComplete())
+                .with("released", released)
+                .with("notLive", recovery.notLive())
+                .with("notInSync", Output.partitions(recovery.notInSync()))
+                .with("notLeading", Output.partitions(recovery.notLeading()))
+                .with("shortOfSpace", Output.partitions(recovery.shortOfSpace()))
+                .with("leaderless", Output.partitions(recovery.leaderless()));
     }
 }

@@ -1,11 +1,11 @@
 package io.regent.cli.maintenance;
 
-import com.google.common.collect.ImmutableMap;
 import io.regent.admin.common.Units;
 import io.regent.admin.operations.ClusterBrokers;
 import io.regent.admin.operations.ClusterSpace;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.PlanReport;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonValues;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.TextTable;
@@ -95,17 +95,13 @@ final class StatusCommand implements Runnable {
                     .toList();
             output.result(
                     lines(stored, rows, space),
-                    ImmutableMap.of(
-                            "maintenance",
-                            stored.marks().maintenance().keySet(),
-                            "drained",
-                            stored.marks().drained(),
-                            "controller",
-                            PlanReport.controller(stored),
-                            "brokers",
-                            rows.stream().map(JsonValues::fields).toList(),
-                            "unreadable",
-                            stored.unreadable()));
+                    Document.of("maintenance", stored.marks().maintenance().keySet())
+                            .with("drained", stored.marks().drained())
+                            .with("controller", PlanReport.controller(stored))
+                            .with(
+                                    "brokers",
+                                    rows.stream().map(JsonValues::fields).toList())
+                            .with("unreadable", stored.unreadable()));
         }
     }
 

@@ -1,11 +1,11 @@
 package io.regent.cli.replicas;
 
 import com.google.common.base.Joiner;
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.regent.admin.common.Units;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonValues;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.TextTable;
@@ -168,62 +168,49 @@ record ProposalReport(
     /** For {@link Output#result}. */
     Map<String, Object> document() {
         SortedMap<Integer, Integer> chosen = chosenReplicas();
-        return ImmutableMap.<String, Object>builder()
-                .put("file", saved.map(Saved::file))
-                .put("goalMet", meetsGoal())
-                .put("partitions", source.layout().partitions().size())
-                .put("moves", proposal.moves().size())
-                .put("copies", proposal.copies())
-                .put("copiesLowerBound", proposal.copiesBound())
-                .put("bytes", ifSized(proposal.bytes()))
-                .put("bytesLowerBound", ifSized(proposal.bytesBound()))
-                .put("bytesPerSecond", bytesPerSecond)
-                .put("seconds", ifSized(proposal.seconds(bytesPerSecond)))
-                .put("drain", source.drain())
-                .put("excludedTopics", excluded)
-                .put(
+        return Document.of("file", saved.map(Saved::file))
+                .with("goalMet", meetsGoal())
+                .with("partitions", source.layout().partitions().size())
+                .with("moves", proposal.moves().size())
+                .with("copies", proposal.copies())
+                .with("copiesLowerBound", proposal.copiesBound())
+                .with("bytes", ifSized(proposal.bytes()))
+                .with("bytesLowerBound", ifSized(proposal.bytesBound()))
+                .with("bytesPerSecond", bytesPerSecond)
+                .with("seconds", ifSized(proposal.seconds(bytesPerSecond)))
+                .with("drain", source.drain())
+                .with("excludedTopics", excluded)
+                .with(
                         "brokers",
                         proposal.brokers().keySet().stream()
                                 .map(id -> document(id, chosen.get(id)))
                                 .toList())
-                .put("problems", Lists.transform(proposal.problems(), ProposalReport::document))
-                .put("warnings", warnings())
-                .buildOrThrow();
+                .with("problems", Lists.transform(proposal.problems(), ProposalReport::document))
+                .with("warnings", warnings());
     }
 
     private Map<String, Object> document(int id, int chosenReplicas) {
         Proposal.BrokerChange change = proposal.brokers().get(id);
-        return ImmutableMap.of(
-                "id",
-                id,
-                "rack",
-                broker(id).rack(),
-                "state",
-                broker(id).state(),
-                "before",
-                document(change.before()),
-                "after",
-                document(change.after()),
-                "chosenReplicas",
-                chosenReplicas,
-                "bytesReceived",
-                ifSized(change.bytesReceived()),
-                "bytesSent",
-                ifSized(change.bytesSent()));
+        return Document.of("id", id)
+                .with("rack", broker(id).rack())
+                .with("state", broker(id).state())
+                .with("before", document(change.before()))
+                .with("after", document(change.after()))
+                .with("chosenReplicas", chosenReplicas)
+                .with("bytesReceived", ifSized(change.bytesReceived()))
+                .with("bytesSent", ifSized(change.bytesSent()));
     }
 
     private Map<String, Object> document(Proposal.Load load) {
-        return ImmutableMap.of("replicas", load.replicas(), "leaders", load.leaders(), "bytes", ifSized(load.bytes()));
+        return Document.of("replicas", load.replicas())
+                .with("leaders", load.leaders())
+                .with("bytes", ifSized(load.bytes()));
     }
 
     private static Map<String, Object> document(Proposal.Problem problem) {
-        return ImmutableMap.of(
-                "message",
-                problem.message(),
-                "leavesGoalUnmet",
-                problem.leavesGoalUnmet(),
-                "partitions",
-                Output.partitions(problem.partitions()));
+        return Document.of("message", problem.message())
+                .with("leavesGoalUnmet", problem.leavesGoalUnmet())
+                .with("partitions", Output.partitions(problem.partitions()));
     }
 
     private Layout.Broker broker(int id) {

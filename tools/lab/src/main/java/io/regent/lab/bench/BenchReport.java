@@ -1,9 +1,9 @@
 package io.regent.lab.bench;
 
+import io.regent.admin.output.Document;
 import io.regent.lab.bench.ZooKeeperBaseline.Times;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
-import io.regent.lab.report.Fields;
 import io.regent.lab.report.Numbers;
 import io.regent.lab.report.Report;
 import io.regent.lab.report.Row;
@@ -41,7 +41,7 @@ final class BenchReport {
                 Table.of("ZooKeeper alone, in the run of", results, ControllerTrial.Result::name, BASELINE),
                 Table.of(CPU_HEADING, results, ControllerTrial.Result::name, cpuRows(results.getFirst())),
                 new Block.Lines(results.stream().map(BenchReport::conclusion).toList()));
-        Fields fields = Fields.of("partitions", settings.partitions())
+        Document fields = Document.of("partitions", settings.partitions())
                 .with("partitionsPerTopic", settings.partitionsPerTopic())
                 .with("brokers", settings.brokers())
                 .with("rounds", settings.rounds())
@@ -95,7 +95,7 @@ final class BenchReport {
 
     private static Cell cell(CpuMeter.Used used) {
         return Cell.of(
-                Fields.of("controllerMs", used.controllerMs())
+                Document.of("controllerMs", used.controllerMs())
                         .with("zooKeeperMs", used.zooKeeperMs())
                         .with("harnessMs", used.harnessMs()),
                 DoubleStream.of((double) used.controllerMs(), (double) used.zooKeeperMs(), (double) used.harnessMs())
@@ -111,15 +111,15 @@ final class BenchReport {
                         + " states that brokers received differ from ZooKeeper, for example: " + verified.firstWrong();
     }
 
-    private static Fields fields(ControllerTrial.Result result) {
+    private static Document fields(ControllerTrial.Result result) {
         ReceivedStateCheck.Result verified = result.verification();
-        return Fields.of("name", result.name())
-                .with("figures", Fields.NONE.withRows(result, rows(List.of(ControllerFigure.values()))))
-                .with("zooKeeperAlone", Fields.NONE.withRows(result, BASELINE))
-                .with("processorTimes", Fields.NONE.withRows(result, cpuRows(result)))
+        return Document.of("name", result.name())
+                .with("figures", Row.fields(result, rows(List.of(ControllerFigure.values()))))
+                .with("zooKeeperAlone", Row.fields(result, BASELINE))
+                .with("processorTimes", Row.fields(result, cpuRows(result)))
                 .with(
                         "verification",
-                        Fields.of("checked", verified.checked())
+                        Document.of("checked", verified.checked())
                                 .with("wrong", verified.wrong())
                                 .with("firstWrong", verified.firstWrong()));
     }

@@ -8,7 +8,6 @@ import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.bench.broker.HarnessWarmUp;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;
-import io.regent.lab.report.JsonRenderer;
 import io.regent.lab.report.Report;
 import io.regent.lab.report.ReportFiles;
 import io.regent.lab.report.TextRenderer;
@@ -170,7 +169,7 @@ public final class ControllerCommand implements Runnable {
         Report report = BenchReport.of(settings, facts, results);
         TextRenderer.lines(report).forEach(out::println);
         if (json != null) {
-            ReportFiles.write(json, JsonRenderer.text(report));
+            ReportFiles.write(json, report.json());
         }
         if (!results.stream().allMatch(result -> result.verification().passed())) {
             throw new CommandFailure("brokers received states that differ from ZooKeeper");

@@ -3,6 +3,7 @@ package io.regent.lab.compare;
 import static io.regent.lab.report.Html.tag;
 
 import io.regent.admin.connect.ActiveController;
+import io.regent.admin.output.Document;
 import io.regent.lab.drill.report.DrillReport;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.FailoverReport;
@@ -10,11 +11,11 @@ import io.regent.lab.drill.report.RoundHtml;
 import io.regent.lab.report.BarChart;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Colour;
-import io.regent.lab.report.Fields;
 import io.regent.lab.report.Html;
 import io.regent.lab.report.Invocation;
 import io.regent.lab.report.Numbers;
 import io.regent.lab.report.Report;
+import io.regent.lab.report.Row;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -63,8 +64,8 @@ final class ComparisonReport {
         }
         blocks.add(
                 new Block.Lines(systems.stream().map(SystemResult::conclusion).toList()));
-        Fields fields = Fields.of("command", invocation.command())
-                .withRows(invocation, Invocation.ROWS)
+        Document fields = Document.of("command", invocation.command())
+                .with(Row.fields(invocation, Invocation.ROWS))
                 .with("rounds", comparison.rounds())
                 .with("passed", comparison.passed())
                 .with("systems", systems.stream().map(ComparisonReport::fields).toList());
@@ -145,40 +146,43 @@ final class ComparisonReport {
                 tag("p.soft", drill.cluster()), RoundHtml.folded(drill.rounds()), DrillReport.expectations(drill));
     }
 
-    private static Fields fields(SystemResult system) {
-        Fields drills = Fields.NONE;
+    private static Document fields(SystemResult system) {
+        Document drills = new Document();
         for (Scenario scenario : new TreeSet<>(system.scenarios())) {
             Optional<Long> waitedMs = system.waited(scenario).map(BarChart.Bar::value);
-            drills = drills.with(
-                    scenario.toString(), Fields.of("waitedMs", waitedMs).with("electedMs", system.electedMs(scenario)));
+            drills.with(
+                    scenario.toString(),
+                    new Document()
+                            .withPresent("waitedMs", waitedMs)
+                            .withPresent("electedMs", system.electedMs(scenario)));
         }
-        return Fields.of("name", system.name())
-                .with("failure", system.failure())
-                .withRows(system, Comparison.FOOTPRINT)
+        return Document.of("name", system.name())
+                .withPresent("failure", system.failure())
+                .with(Row.fields(system, Comparison.FOOTPRINT))
                 .with("election", fields(system.election()))
                 .with("drills", drills)
                 .with(
                         "metadata",
                         system.metadata().stream().map(ComparisonReport::fields).toList())
-                .with("drill", system.drill().map(DrillReport::fields));
+                .withPresent("drill", system.drill().map(DrillReport::fields));
     }
 
-    private static Fields fields(Election election) {
-        return Fields.of("kind", election.name().toLowerCase(Locale.ROOT))
+    private static Document fields(Election election) {
+        return Document.of("kind", election.name().toLowerCase(Locale.ROOT))
                 .with("chosen", election.chosen)
                 .with("replaced", election.replaced)
                 .with("tradeOff", election.tradeOff);
     }
 
-    private static Fields fields(StoredMetadata stored) {
-        List<Fields> voters = stored.voters().entrySet().stream()
-                .map(voter -> Fields.of("id", voter.getKey()).with("logEndOffset", voter.getValue()))
+    private static Document fields(StoredMetadata stored) {
+        List<Document> voters = stored.voters().entrySet().stream()
+                .map(voter -> Document.of("id", voter.getKey()).with("logEndOffset", voter.getValue()))
                 .toList();
         Optional<?> epoch =
                 Optional.of(stored.controller().epoch()).filter(known -> known != ActiveController.UNKNOWN_EPOCH);
-        return Fields.of("store", stored.store())
+        return Document.of("store", stored.store())
                 .with("controller", stored.controller().brokerId())
-                .with("epoch", epoch)
+                .withPresent("epoch", epoch)
                 .with("voters", voters)
                 .with("leaderEpochs", stored.leaderEpochs());
     }

@@ -2,11 +2,10 @@ package io.regent.lab.compare;
 
 import com.google.common.collect.Multimaps;
 import io.regent.admin.common.Units;
+import io.regent.admin.output.Document;
 import io.regent.lab.group.GroupCrowd;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
-import io.regent.lab.report.Fields;
-import io.regent.lab.report.Numbers;
 import io.regent.lab.report.Report;
 import io.regent.lab.report.Row;
 import io.regent.lab.report.Table;
@@ -58,17 +57,17 @@ final class GroupsReport {
                 "Consumer groups",
                 List.copyOf(blocks),
                 all.stream()
-                        .map(series -> fields(series).withRows(series, rows))
+                        .map(series -> fields(series).with(Row.fields(series, rows)))
                         .toList());
     }
 
     static String title(GroupCrowd.Shape shape) {
-        return Numbers.count(shape.groups(), "group") + " of " + Numbers.count(shape.members(), "member") + " over "
-                + Numbers.count(shape.partitions(), "partition");
+        return Units.count(shape.groups(), "group") + " of " + Units.count(shape.members(), "member") + " over "
+                + Units.count(shape.partitions(), "partition");
     }
 
-    private static Fields fields(Series series) {
-        return Fields.of("name", series.system())
+    private static Document fields(Series series) {
+        return Document.of("name", series.system())
                 .with("groups", series.shape().groups())
                 .with("members", series.shape().members())
                 .with("partitions", series.shape().partitions());

@@ -1,15 +1,16 @@
 package io.regent.lab.compare;
 
-import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.lab.node.KafkaClients;
 import io.regent.lab.node.ProcessMemory;
+import io.regent.lab.node.Waiting;
 import io.regent.local.cluster.LocalCluster;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.process.ProcessTable;
 import io.regent.local.process.Signal;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +57,7 @@ final class StartTrial {
         long servesMs = (System.nanoTime() - started) / 1_000_000;
         long pid = cluster.pidOf(BROKER);
         long cpuMs = ProcessTable.cpuMs(pid);
-        idle();
+        Waiting.pause(Duration.ofMillis(idleMs));
         Measurement measured = new Measurement(kind, servesMs, cpuMs, ProcessMemory.residentKb(pid));
         beforeStop.run();
         cluster.signal(BROKER, Signal.TERM);
@@ -92,15 +93,6 @@ final class StartTrial {
                 .flatMap(topic -> topic.partitionMetadata().stream())
                 .filter(partition -> partition.leaderId.isPresent() && partition.leaderId.get() == BROKER.brokerId())
                 .count();
-    }
-
-    private void idle() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(idleMs);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted", e);
-        }
     }
 
     /** Creates the topic for the next start. */

@@ -29,7 +29,6 @@ import io.regent.lab.group.CoordinatorLookup;
 import io.regent.lab.group.DrilledGroups;
 import io.regent.lab.group.GroupVerdict;
 import io.regent.lab.report.AuditFigure;
-import io.regent.lab.report.Numbers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -180,7 +179,7 @@ public final class Drill {
     private void startLoad(WriteLedger ledger, LoadGenerator load, LiveConsumer consumer) {
         consumer.start();
         load.start();
-        view.load(new Status(ledger, load, consumer));
+        view.load(new Status(ledger, consumer));
         boolean flows = waiter.await(() -> ledger.allAcknowledgedSomething() && consumer.distinct() > 0);
         if (!flows) {
             String error = load.lastError().isEmpty() ? consumer.lastError() : load.lastError();
@@ -202,7 +201,7 @@ public final class Drill {
     private GroupVerdict checkGroups(DrilledGroups groups) {
         GroupVerdict verdict = groups.check(waiter::await);
         view.println("");
-        view.println("Groups, after " + Numbers.count(verdict.get(AuditFigure.COORDINATOR_CHANGES), "change")
+        view.println("Groups, after " + Units.count(verdict.get(AuditFigure.COORDINATOR_CHANGES), "change")
                 + " of the coordinator: " + verdict.text());
         return verdict;
     }
@@ -424,8 +423,7 @@ public final class Drill {
                 .toList();
     }
 
-    private record Status(WriteLedger ledger, LoadGenerator load, LiveConsumer consumer)
-            implements DrillView.LoadStatus {
+    private record Status(WriteLedger ledger, LiveConsumer consumer) implements DrillView.LoadStatus {
         @Override
         public long consumed() {
             return consumer.distinct();

@@ -1,13 +1,13 @@
 package io.regent.lab.node;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.common.AtomicFiles;
 import io.regent.lab.node.SlowDiskAgent.Rule;
 import io.regent.local.node.NodeLauncher;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -126,9 +126,8 @@ public final class SlowDisks {
 
     private void publish() {
         try {
-            Path next = Files.write(
-                    home.resolve("next-rules"), rules.stream().map(Rule::line).toList());
-            Files.move(next, home.resolve(SlowDiskAgent.RULES), StandardCopyOption.ATOMIC_MOVE);
+            List<String> lines = rules.stream().map(Rule::line).toList();
+            AtomicFiles.replace(home.resolve(SlowDiskAgent.RULES), "next-rules", next -> Files.write(next, lines));
         } catch (IOException e) {
             throw new CommandFailure("cannot write to " + home + ": " + e.getMessage(), e);
         }

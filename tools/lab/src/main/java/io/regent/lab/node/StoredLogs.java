@@ -1,6 +1,7 @@
 package io.regent.lab.node;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.FileLogInputStream.FileChannelRecordBatch;
@@ -179,11 +179,6 @@ public record StoredLogs(Path directory) {
 
     /** Sorted by name; empty for anything but a directory. */
     private static List<Path> entries(Path parent) throws IOException {
-        if (!Files.isDirectory(parent)) {
-            return List.of();
-        }
-        try (Stream<Path> entries = Files.list(parent)) {
-            return entries.sorted().toList();
-        }
+        return Files.isDirectory(parent) ? DurableFiles.list(parent) : List.of();
     }
 }

@@ -2,6 +2,7 @@ package io.regent.lab.node;
 
 import io.regent.admin.common.CommandFailure;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -36,6 +37,18 @@ public final class Waiting {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailure("interrupted", e);
+        }
+    }
+
+    /** Interrupts the threads, and waits for each at most this long. An interrupt of the caller ends the wait. */
+    public static void stop(List<Thread> threads, long timeoutMs) {
+        threads.forEach(Thread::interrupt);
+        try {
+            for (Thread thread : threads) {
+                thread.join(timeoutMs);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.lab.report;
 
+import io.regent.admin.common.Units;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -37,7 +38,7 @@ public record Cell(String text, Optional<?> value, OptionalDouble median, String
 
     public static Cell count(long count, boolean mustBeZero) {
         return new Cell(
-                Numbers.count(count),
+                Units.number(count),
                 Optional.of(count),
                 OptionalDouble.empty(),
                 mustBeZero && count != 0 ? "troubled" : "");

@@ -35,7 +35,7 @@ public final class HtmlRenderer {
                         fold(
                                 "All figures, as --json writes them",
                                 "",
-                                tag("pre.card", JsonRenderer.text(report)).with("id", "json"))));
+                                tag("pre.card", report.json()).with("id", "json"))));
         return HEAD + tag("title", report.title()) + "\n<style>\n" + resource("/io/regent/view/style.css")
                 + resource("report.css") + "</style>\n"
                 + tag("main", tag("h1", report.title()), html(report.blocks()), html(run)) + "\n</html>\n";

@@ -1,5 +1,6 @@
 package io.regent.lab.report;
 
+import io.regent.admin.common.Units;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -23,21 +24,12 @@ public final class Numbers {
     }
 
     public static String rounded(double number) {
-        return count(Math.round(number));
-    }
-
-    public static String count(long number) {
-        return String.format(Locale.ROOT, "%,d", number);
-    }
-
-    /** @param noun in the singular; its plural must end with an added s */
-    public static String count(long number, String noun) {
-        return count(number) + " " + noun + (number == 1 ? "" : "s");
+        return Units.number(Math.round(number));
     }
 
     /** A time in a table: to the millisecond. */
     public static String ms(long ms) {
-        return count(ms) + " ms";
+        return Units.number(ms) + " ms";
     }
 
     /** A time in a sentence or on an axis: 219 ms, 15.1 s. */
@@ -57,7 +49,7 @@ public final class Numbers {
     }
 
     public static String mb(long megabytes) {
-        return count(megabytes) + " MB";
+        return Units.number(megabytes) + " MB";
     }
 
     static String percent(double share) {

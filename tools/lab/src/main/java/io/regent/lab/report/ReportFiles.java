@@ -49,7 +49,7 @@ public final class ReportFiles {
     /** Writes the requested files. */
     public void write(Report report, Invocation invocation) {
         if (json != null) {
-            write(json, JsonRenderer.text(report));
+            write(json, report.json());
         }
         if (html != null) {
             write(html, HtmlRenderer.text(report, invocation));

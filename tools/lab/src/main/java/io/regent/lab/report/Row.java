@@ -1,5 +1,6 @@
 package io.regent.lab.report;
 
+import io.regent.admin.output.Document;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -21,6 +22,17 @@ public record Row<S>(String key, String label, Function<S, Cell> cell) {
         return rows.stream()
                 .map(row -> new Row<>(row.key, row.label, part.andThen(row::cellOf)))
                 .toList();
+    }
+
+    /** Returns a JSON object with a field for each row that has a key and a value. */
+    public static <S> Document fields(S system, List<Row<S>> rows) {
+        Document fields = new Document();
+        for (Row<S> row : rows) {
+            if (!row.key.isEmpty()) {
+                fields.withPresent(row.key, row.cell.apply(system).value());
+            }
+        }
+        return fields;
     }
 
     private Cell cellOf(Optional<S> result) {

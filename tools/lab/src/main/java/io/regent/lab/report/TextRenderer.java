@@ -1,5 +1,6 @@
 package io.regent.lab.report;
 
+import io.regent.admin.output.Cells;
 import io.regent.admin.output.TextTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,10 +37,7 @@ public final class TextRenderer {
     }
 
     private static List<String> separated(Stream<List<String>> parts) {
-        return parts.filter(part -> !part.isEmpty())
-                .flatMap(part -> headed("", part).stream())
-                .skip(1)
-                .toList();
+        return Cells.paragraphs(parts.filter(part -> !part.isEmpty()));
     }
 
     private static List<String> headed(String heading, List<String> lines) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.regent.admin.common.CommandFailure;
 import io.regent.lab.PromisedTable;
 import io.regent.lab.ReportText;
-import io.regent.lab.report.JsonRenderer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,8 +58,8 @@ class BenchReportTest {
 
     @Test
     void allSamplesGoToTheJson() {
-        assertThat(JsonRenderer.text(
-                        BenchReport.of(SETTINGS, List.of("on two cores"), List.of(result("Regent", 1, RIGHT)))))
+        assertThat(BenchReport.of(SETTINGS, List.of("on two cores"), List.of(result("Regent", 1, RIGHT)))
+                        .json())
                 .contains("\"partitions\" : 1000", "\"on two cores\"", "\"standbyToldMs\" : [ 800.0, 1000.0, 900.0 ]")
                 .contains("\"residentMb\" : [ 100.0 ]", "\"multiReadsMs\" : 250.0", "\"harnessMs\" : 3");
     }

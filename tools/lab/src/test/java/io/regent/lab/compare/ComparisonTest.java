@@ -13,7 +13,6 @@ import io.regent.lab.drill.report.SampleDrills;
 import io.regent.lab.group.GroupCrowd;
 import io.regent.lab.report.HtmlRenderer;
 import io.regent.lab.report.Invocation;
-import io.regent.lab.report.JsonRenderer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,8 +108,7 @@ class ComparisonTest {
         assertThat(HtmlRenderer.text(ComparisonReport.of(comparison, INVOCATION), INVOCATION))
                 .contains("KRaft: FAILED: broker 1 did not start")
                 .doesNotContain("Nothing acknowledged");
-        assertThat(JsonRenderer.text(ComparisonReport.of(comparison, INVOCATION)))
-                .contains("\"failure\" : \"FAILED: broker 1");
+        assertThat(ComparisonReport.of(comparison, INVOCATION).json()).contains("\"failure\" : \"FAILED: broker 1");
     }
 
     @Test

@@ -1,13 +1,13 @@
 package io.regent.local.cluster;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.common.AtomicFiles;
 import io.regent.local.process.NodeProcess;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -229,13 +229,13 @@ public record ClusterState(
             properties.setProperty(node + PID, Long.toString(process.pid()));
             properties.setProperty(node + STARTED, Long.toString(process.startedMs()));
         });
-        Path next = file.resolveSibling(file.getFileName() + UNFINISHED);
         try {
             Files.createDirectories(file.getParent());
-            try (Writer writer = Files.newBufferedWriter(next)) {
-                properties.store(writer, "A local cluster of Regent; written by the cluster command");
-            }
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            AtomicFiles.replace(file, file.getFileName() + UNFINISHED, next -> {
+                try (Writer writer = Files.newBufferedWriter(next)) {
+                    properties.store(writer, "A local cluster of Regent; written by the cluster command");
+                }
+            });
         } catch (IOException e) {
             throw new CommandFailure("cannot write the cluster's state to " + file + ": " + e.getMessage(), e);
         }

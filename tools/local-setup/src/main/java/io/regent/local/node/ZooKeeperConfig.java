@@ -46,29 +46,19 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
     /** The directory that a server creates in its dataDir. */
     private static final String SNAPSHOTS = "version-2";
 
-    private final Optional<Path> file;
+    private final Path file;
     private final Map<String, String> overrides;
     private final Properties read = new Properties();
 
-    private ZooKeeperConfig(Optional<Path> file, Map<String, String> overrides) {
+    /** @param overrides keys that replace those of the file */
+    public ZooKeeperConfig(Path file, Map<String, String> overrides) {
         this.file = file;
         this.overrides = Map.copyOf(overrides);
     }
 
-    /** @param overrides keys that replace those of the file */
-    public static ZooKeeperConfig of(Path file, Map<String, String> overrides) {
-        return new ZooKeeperConfig(Optional.of(file), overrides);
-    }
-
-    /** Without a file. */
-    public static ZooKeeperConfig of(Map<String, String> properties) {
-        return new ZooKeeperConfig(Optional.empty(), properties);
-    }
-
     /** @throws CommandFailure naming the error */
     public void parse() {
-        PropertiesFile saved = file.map(path -> InputFile.properties(path, overrides))
-                .orElseGet(() -> new PropertiesFile(overrides, List.of()));
+        PropertiesFile saved = InputFile.properties(file, overrides);
         read.putAll(saved.values());
         try {
             parseValues();
@@ -80,13 +70,10 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
     }
 
     private void parseValues() throws IOException, ConfigException {
-        if (file.filter(path -> !PropertiesFile.isStandardInput(path) && Files.isRegularFile(path))
-                .isPresent()) {
-            parse(file.get().toAbsolutePath().toString());
-        } else if (file.isPresent()
-                && (read.containsKey("dynamicConfigFile")
-                        || Boolean.parseBoolean(
-                                read.getProperty("reconfigEnabled", "").trim()))) {
+        if (!PropertiesFile.isStandardInput(file) && Files.isRegularFile(file)) {
+            parse(file.toAbsolutePath().toString());
+        } else if (read.containsKey("dynamicConfigFile")
+                || Boolean.parseBoolean(read.getProperty("reconfigEnabled", "").trim())) {
             throw new ConfigException(
                     "with dynamicConfigFile or reconfigEnabled ZooKeeper rewrites the file, so it cannot be a pipe");
         } else {

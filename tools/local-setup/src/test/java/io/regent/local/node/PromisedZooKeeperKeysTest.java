@@ -45,7 +45,7 @@ class PromisedZooKeeperKeysTest {
 
     private boolean waits(Map<String, String> overrides) throws IOException {
         Path file = Files.write(directory.resolve("zoo.cfg"), List.of("dataDir=" + directory, "clientPort=2181"));
-        ZooKeeperConfig config = ZooKeeperConfig.of(file, overrides);
+        ZooKeeperConfig config = new ZooKeeperConfig(file, overrides);
         config.parse();
         return config.emptyServerWaits();
     }

@@ -31,14 +31,16 @@ class ZooKeeperConfigTest {
     }
 
     private static ZooKeeperConfig parsed(Path file, Map<String, String> overrides) {
-        ZooKeeperConfig config = ZooKeeperConfig.of(file, overrides);
+        ZooKeeperConfig config = new ZooKeeperConfig(file, overrides);
         config.parse();
         return config;
     }
 
     @Test
-    void anElectionDoesNotWaitUntilTheConnectionToASilentServerIsClosed() {
-        ZooKeeperConfig.of(Map.of("dataDir", directory.toString(), "clientPort", "2181"))
+    void anElectionDoesNotWaitUntilTheConnectionToASilentServerIsClosed() throws IOException {
+        new ZooKeeperConfig(
+                        Files.writeString(directory.resolve("empty.properties"), ""),
+                        Map.of("dataDir", directory.toString(), "clientPort", "2181"))
                 .parse();
 
         assertThat(System.getProperty(Learner.LEARNER_CLOSE_SOCKET_ASYNC)).isEqualTo("true");

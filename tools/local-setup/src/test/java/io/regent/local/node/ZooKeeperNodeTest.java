@@ -7,6 +7,8 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ZooKeeperProbe;
 import io.regent.local.FreePorts;
 import io.regent.zk.client.ZkSecurity;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,14 +20,14 @@ class ZooKeeperNodeTest {
     private Path directory;
 
     @Test
-    void aKeyThatShouldBeANumberIsNamed() {
+    void aKeyThatShouldBeANumberIsNamed() throws IOException {
         Map<String, String> properties = properties();
         properties.put("clientPort", "many");
         assertFails(properties, "clientPort is not a number: many");
     }
 
     @Test
-    void aMissingPortOrDataDirectoryIsNamed() {
+    void aMissingPortOrDataDirectoryIsNamed() throws IOException {
         Map<String, String> withoutPort = properties();
         withoutPort.remove("clientPort");
         assertFails(withoutPort, "clientPort");
@@ -44,10 +46,11 @@ class ZooKeeperNodeTest {
         return new HashMap<>(Map.of("clientPort", "1", "dataDir", directory.toString()));
     }
 
-    private static void assertFails(Map<String, String> properties, String reason) {
-        ZooKeeperNode node = new ZooKeeperNode(ZooKeeperConfig.of(properties), line -> {
-            throw new AssertionError("it must not serve");
-        });
+    private void assertFails(Map<String, String> properties, String reason) throws IOException {
+        ZooKeeperNode node = new ZooKeeperNode(
+                new ZooKeeperConfig(Files.writeString(directory.resolve("empty.properties"), ""), properties), line -> {
+                    throw new AssertionError("it must not serve");
+                });
         assertThatThrownBy(node::run).isInstanceOf(CommandFailure.class).hasMessageContaining(reason);
     }
 }

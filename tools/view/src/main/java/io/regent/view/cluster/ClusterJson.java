@@ -13,6 +13,7 @@ import io.regent.admin.health.Overview;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonValues;
 import io.regent.admin.reading.ClusterReadings;
+import io.regent.admin.reading.Latest;
 import io.regent.admin.reading.Reading;
 import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.insight.BrokerInsight;

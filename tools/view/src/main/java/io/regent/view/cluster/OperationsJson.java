@@ -38,7 +38,7 @@ final class OperationsJson {
         return state.plan()
                 .map(head -> new PlanSummary(head, state.status(), state.hasRegentController(), lowerRates))
                 .map(plan -> plan.document(PlanSummary.OlderNames.OF_ENDPOINT))
-                .orElse(Map.of("state", "none"));
+                .orElse(Document.of("state", "none"));
     }
 
     private static Document healing(HealingReport report, OperationsState state) {

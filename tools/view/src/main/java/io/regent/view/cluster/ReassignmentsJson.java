@@ -2,6 +2,7 @@ package io.regent.view.cluster;
 
 import io.regent.admin.health.AddedReplicas;
 import io.regent.admin.output.Document;
+import io.regent.admin.reading.Latest;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.yammer.metrics.core.Gauge;
 import com.yammer.metrics.core.MetricName;
 import io.regent.admin.output.Document;
+import io.regent.admin.reading.Latest;
 import io.regent.broker.txn.OpenTransaction;
 import java.util.Comparator;
 import java.util.List;

@@ -30,46 +30,4 @@ public record ControllerSettings(
 
     /** Long enough for a broker to restart, and for the session of a Kafka broker to end before that. */
     public static final long DEFAULT_RECOVERY_TIMEOUT_MS = 30_000;
-
-    /** The settings that a node's configuration can change. */
-    public ControllerSettings(
-            boolean uncleanElection,
-            int defaultPartitions,
-            short defaultReplicationFactor,
-            boolean topicDeletion,
-            int imbalancePercentage,
-            ProtocolLevel protocol,
-            long recoveryTimeoutMs) {
-        this(
-                uncleanElection,
-                defaultPartitions,
-                defaultReplicationFactor,
-                topicDeletion,
-                imbalancePercentage,
-                protocol,
-                recoveryTimeoutMs,
-                DEFAULT_HANDOVER_STEP);
-    }
-
-    /** Kafka's settings, and the default of Regent's own. */
-    public ControllerSettings(
-            boolean uncleanElection,
-            int defaultPartitions,
-            short defaultReplicationFactor,
-            boolean topicDeletion,
-            int imbalancePercentage,
-            ProtocolLevel protocol) {
-        this(
-                uncleanElection,
-                defaultPartitions,
-                defaultReplicationFactor,
-                topicDeletion,
-                imbalancePercentage,
-                protocol,
-                DEFAULT_RECOVERY_TIMEOUT_MS);
-    }
-
-    /** Kafka's own defaults. */
-    public static final ControllerSettings DEFAULTS =
-            new ControllerSettings(false, 1, (short) 1, true, 10, ProtocolLevel.NEWEST);
 }

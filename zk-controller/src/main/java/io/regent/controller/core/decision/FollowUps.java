@@ -39,18 +39,6 @@ public record FollowUps(
         List<String> warnings,
         Optional<Handover> handover) {
 
-    /** Nothing follows. */
-    public static final FollowUps NONE = new FollowUps(
-            PartitionSet.EMPTY,
-            new TreeSet<>(),
-            List.of(),
-            OptionalLong.empty(),
-            Set.of(),
-            Optional.empty(),
-            List.of(),
-            List.of(),
-            Optional.empty());
-
     public FollowUps {
         brokersToQuery = Collections.unmodifiableSortedSet(new TreeSet<>(brokersToQuery));
         queries = List.copyOf(queries);

@@ -113,12 +113,7 @@ public final class ControllerRequests {
      * @param timeoutMs how long the client waits for the response
      */
     public record ElectLeaders(ElectionType type, Optional<SortedSet<PartitionId>> partitions, int timeoutMs)
-            implements Event.Request {
-        /** A request with the default timeout of Kafka's protocol. */
-        public ElectLeaders(ElectionType type, Optional<SortedSet<PartitionId>> partitions) {
-            this(type, partitions, 60_000);
-        }
-    }
+            implements Event.Request {}
 
     /**
      * Move partitions to other replicas, or cancel that (KIP-455). The response is

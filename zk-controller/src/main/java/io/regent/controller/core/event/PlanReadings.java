@@ -24,8 +24,6 @@ public record PlanReadings(
         Set<PartitionId> stalled,
         long bytesPerSecond) {
 
-    public static final PlanReadings NONE = new PlanReadings(Map.of(), new TreeMap<>(), Set.of(), 0);
-
     public PlanReadings {
         disks = Map.copyOf(disks);
         lagging = Collections.unmodifiableSortedMap(new TreeMap<>(lagging));

@@ -91,11 +91,6 @@ public record RestartCheck(List<Risk> atRisk, List<Risk> neverSafe) {
         }
     }
 
-    /** Checks a cluster in which every disk has room. */
-    public static RestartCheck of(Set<Integer> stopping, ClusterImage image) {
-        return of(stopping, image, (id, partition) -> false);
-    }
-
     public static RestartCheck of(Set<Integer> stopping, ClusterImage image, Space space) {
         Map<Boolean, List<Risk>> byUnavoidable = partitionsOn(stopping, image).stream()
                 .flatMap(partition -> risk(partition, stopping, image, space).stream())

@@ -23,8 +23,6 @@ public record Goal(
         boolean countsOtherTopics,
         Map<Integer, Integer> successors) {
 
-    public static final Goal BALANCE = new Goal(topic -> true, OptionalInt.empty(), Measure.COUNT, false);
-
     public static final Goal HEAL = new Goal(topic -> true, OptionalInt.empty(), Measure.COUNT, true);
 
     /** What should be even among brokers. */

@@ -51,8 +51,8 @@ public final class EntityConfigs {
     public CompletableFuture<Map<String, String>> read(EntityType type, String name) {
         return RetriedCall.call(
                 session,
-                path(type, name),
-                handle -> handle.read(path(type, name)).thenApply(ClusterZnodes::config));
+                ConfigZnode.path(type, name),
+                handle -> handle.read(ConfigZnode.path(type, name)).thenApply(ClusterZnodes::config));
     }
 
     /**
@@ -68,7 +68,8 @@ public final class EntityConfigs {
 
     private CompletableFuture<SortedMap<String, Map<String, String>>> readAll(
             ZkHandle handle, EntityType type, List<String> names) {
-        List<String> paths = names.stream().map(name -> path(type, name)).toList();
+        List<String> paths =
+                names.stream().map(name -> ConfigZnode.path(type, name)).toList();
         return Calls.readAll(handle, paths, session.settings().maxInFlight()).thenApply(read -> {
             SortedMap<String, Map<String, String>> configs = new TreeMap<>();
             for (int i = 0; i < names.size(); i++) {
@@ -120,7 +121,7 @@ public final class EntityConfigs {
 
     private record Change(EntityType type, String name, UnaryOperator<Map<String, String>> change) {
         String path() {
-            return EntityConfigs.path(type, name);
+            return ConfigZnode.path(type, name);
         }
     }
 
@@ -215,11 +216,7 @@ public final class EntityConfigs {
         if (clients < 0) {
             return List.of();
         }
-        String user = path(type, name.substring(0, clients));
+        String user = ConfigZnode.path(type, name.substring(0, clients));
         return List.of(user + EntityNames.CLIENTS, user);
-    }
-
-    private static String path(EntityType type, String name) {
-        return ConfigZnode.path(type, name);
     }
 }

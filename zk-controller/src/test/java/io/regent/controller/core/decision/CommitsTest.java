@@ -38,7 +38,7 @@ class CommitsTest {
 
     private static final Term TERM = new Term(1, 7, 70);
     private static final List<BrokerRegistration> BROKERS = List.of(broker(1), broker(2), broker(3));
-    private final Controller controller = new Controller(ControllerSettings.DEFAULTS, TERM, OptionalInt.empty());
+    private final Controller controller = new Controller(TestSettings.DEFAULTS, TERM, OptionalInt.empty());
 
     @Test
     void aDeadBrokersPartitionsAreWrittenInBoundedCommitsAndEachIsAnnouncedWithItsOwn() {
@@ -189,7 +189,7 @@ class CommitsTest {
         ModelZooKeeper zooKeeper = new ModelZooKeeper();
         zooKeeper.apply(controller.commits(creation).next().writes());
 
-        Controller next = new Controller(ControllerSettings.DEFAULTS, new Term(2, 8, 71), OptionalInt.empty());
+        Controller next = new Controller(TestSettings.DEFAULTS, new Term(2, 8, 71), OptionalInt.empty());
         Decision takeover =
                 next.step(ClusterImage.EMPTY, new Event.ClusterLoaded(zooKeeper.load(BROKERS), new TreeMap<>()));
         next.commits(takeover).forEachRemaining(commit -> zooKeeper.apply(commit.writes()));
@@ -236,7 +236,7 @@ class CommitsTest {
         for (int durable = 0; durable <= commits.size(); durable++) {
             ModelZooKeeper zooKeeper = ModelZooKeeper.holding(image);
             commits.subList(0, durable).forEach(commit -> zooKeeper.apply(commit.writes()));
-            Controller next = new Controller(ControllerSettings.DEFAULTS, new Term(2, 8, 71), OptionalInt.empty());
+            Controller next = new Controller(TestSettings.DEFAULTS, new Term(2, 8, 71), OptionalInt.empty());
             ClusterImage after =
                     next.step(ClusterImage.EMPTY, zooKeeper.takeover(restarted)).image();
 

@@ -122,7 +122,7 @@ class DecisionCheckTest {
                 List.of(),
                 Optional.empty(),
                 false,
-                FollowUps.NONE);
+                TestFollowUps.NONE);
         assertThat(DecisionCheck.violations(decision)).isEmpty();
     }
 }

@@ -2,6 +2,7 @@ package io.regent.controller.core.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.BrokerRegistration;
@@ -62,7 +63,8 @@ class RestartCheckTest {
                 .setOperations(Operations.NONE.withMarks(BrokerMarks.NONE.withMaintenance(Set.copyOf(ids(marked)), 0)))
                 .image();
 
-        assertThat(describe(RestartCheck.of(Set.copyOf(ids(stopping)), image))).isEqualTo(result);
+        assertThat(describe(RestartCheck.of(Set.copyOf(ids(stopping)), image, TestSettings.AMPLE_SPACE)))
+                .isEqualTo(result);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -90,9 +92,10 @@ class RestartCheckTest {
                 1, new TreeMap<>(Map.of(1, new KnownBrokers.Entry(1, 1), 3, new KnownBrokers.Entry(3, 2))));
         ClusterImage image = image(ids("1 2 3"), ids("1 2"), Map.of(), List.of(), Set.of());
 
-        assertThat(RestartCheck.of(Set.of(1), image).atRisk()).isEmpty();
+        assertThat(RestartCheck.of(Set.of(1), image, TestSettings.AMPLE_SPACE).atRisk())
+                .isEmpty();
         assertThat(RestartCheck.of(
-                                Set.of(1), image.edit().setKnownBrokers(known).image())
+                                Set.of(1), image.edit().setKnownBrokers(known).image(), TestSettings.AMPLE_SPACE)
                         .atRisk())
                 .containsExactly(new RestartCheck.Risk(
                         PARTITION, Replicas.of(1, 2, 3), Replicas.of(1, 2), Replicas.of(2), Replicas.NONE, 2));
@@ -100,7 +103,10 @@ class RestartCheckTest {
 
     @Test
     void ignoresATopicThatIsBeingDeleted() {
-        assertThat(describe(RestartCheck.of(Set.of(1), image(ids("1 2"), ids("1"), Map.of(), List.of(), Set.of("t")))))
+        assertThat(describe(RestartCheck.of(
+                        Set.of(1),
+                        image(ids("1 2"), ids("1"), Map.of(), List.of(), Set.of("t")),
+                        TestSettings.AMPLE_SPACE)))
                 .isEqualTo("safe");
     }
 
@@ -112,7 +118,8 @@ class RestartCheckTest {
                 .putBroker(new BrokerRegistration(4, 4, List.of(), Optional.empty(), -1, Map.of(), 0, 5))
                 .setAssignment(PARTITION, Assignment.of(Replicas.of(1, 2)).reassignTo(Replicas.of(3, 4)))
                 .image();
-        assertThat(describe(RestartCheck.of(Set.copyOf(ids(stopping)), image))).isEqualTo(result);
+        assertThat(describe(RestartCheck.of(Set.copyOf(ids(stopping)), image, TestSettings.AMPLE_SPACE)))
+                .isEqualTo(result);
     }
 
     @Test
@@ -122,7 +129,8 @@ class RestartCheckTest {
                 .setAssignment(PARTITION, Assignment.of(Replicas.of(1, 2)).reassignTo(Replicas.of(3, 4)))
                 .image();
 
-        assertThat(describe(RestartCheck.of(Set.of(3, 4), image))).isEqualTo("at risk, offline");
+        assertThat(describe(RestartCheck.of(Set.of(3, 4), image, TestSettings.AMPLE_SPACE)))
+                .isEqualTo("at risk, offline");
     }
 
     private static String describe(RestartCheck check) {

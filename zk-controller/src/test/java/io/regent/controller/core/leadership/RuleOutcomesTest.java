@@ -3,9 +3,9 @@ package io.regent.controller.core.leadership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.DecisionBuilder;
 import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -56,7 +56,7 @@ class RuleOutcomesTest {
 
     private static ClusterImage decide(ClusterImage image, PartitionSet partitions) {
         DecisionBuilder builder = new DecisionBuilder(image, TERM);
-        partitions.forEach(new PartitionStateDecider(builder, ControllerSettings.DEFAULTS)::decide);
+        partitions.forEach(new PartitionStateDecider(builder, TestSettings.DEFAULTS)::decide);
         return builder.image();
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.GivenCluster;
 import io.regent.controller.core.Scenario;
-import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.PlanReadings;
 import io.regent.metadata.Assignment;
@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
@@ -42,8 +43,7 @@ class LargePlanTest {
     private static final int BROKERS = 110;
     private static final int DEAD = 5_000;
 
-    private final Controller controller =
-            new Controller(ControllerSettings.DEFAULTS, Scenario.TERM, OptionalInt.empty());
+    private final Controller controller = new Controller(TestSettings.DEFAULTS, Scenario.TERM, OptionalInt.empty());
     private final List<Move> moves = new ArrayList<>();
     private ClusterImage image;
 
@@ -70,7 +70,10 @@ class LargePlanTest {
 
     private PlanProgress step(long number) {
         image = controller
-                .step(image, new Event.PlanStepDue("p", moves, PlanReadings.NONE, number))
+                .step(
+                        image,
+                        new Event.PlanStepDue(
+                                "p", moves, new PlanReadings(Map.of(), new TreeMap<>(), Set.of(), 0), number))
                 .image();
         return image.operations().progress();
     }

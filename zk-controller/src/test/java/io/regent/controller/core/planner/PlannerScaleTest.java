@@ -114,7 +114,7 @@ class PlannerScaleTest {
     @Test
     void newBrokersGetTheirShareAndNothingElseIsCopied() {
         Layout layout = new Scenario(11_000, 110, "-", false, Goal.Measure.COUNT, 1).layout();
-        Proposal proposal = Planner.plan(layout, Goal.BALANCE);
+        Proposal proposal = Planner.plan(layout, TestGoals.BALANCE);
 
         assertThat(proposal.copies()).isEqualTo(3000);
         assertThat(proposal.brokers().values())

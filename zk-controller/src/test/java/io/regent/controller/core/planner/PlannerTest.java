@@ -49,15 +49,15 @@ class PlannerTest {
                                 .add("t", 0, 0, 1)
                                 .add("t", 0, 1, 2)
                                 .add("t", 0, 2, 0),
-                        Goal.BALANCE))
+                        TestGoals.BALANCE))
                 .isEmpty();
-        assertThat(targets(new TestLayouts(""), Goal.BALANCE)).isEmpty();
+        assertThat(targets(new TestLayouts(""), TestGoals.BALANCE)).isEmpty();
         assertThat(targets(new TestLayouts("--"), BY_SIZE)).isEmpty();
     }
 
     @Test
     void aReplacementTakesThePositionAndTheRackOfTheDrainedReplica() {
-        assertThat(targets(new TestLayouts("abcab").state(1, State.DRAINED).add("t", 0, 0, 1, 2), Goal.BALANCE))
+        assertThat(targets(new TestLayouts("abcab").state(1, State.DRAINED).add("t", 0, 0, 1, 2), TestGoals.BALANCE))
                 .containsExactly(Replicas.of(0, 4, 2));
     }
 
@@ -69,7 +69,7 @@ class PlannerTest {
             layouts.add("t" + p / 12, 0, p % 2 * 3, 1 + p / 2 % 2 * 3, 2 + p / 3 % 2 * 3);
         }
         Layout layout = layouts.build();
-        Proposal proposal = Planner.plan(layout, Goal.BALANCE);
+        Proposal proposal = Planner.plan(layout, TestGoals.BALANCE);
 
         assertThat(proposal.copies()).isEqualTo(96);
         assertThat(TestLayouts.after(layout, proposal).partitions().stream()
@@ -100,13 +100,15 @@ class PlannerTest {
                 new TestLayouts("--").add("t", 0, 0).add("t", 0, 1),
                 factor(3),
                 "2 partitions cannot get replication factor 3");
-        assertUnmet(new TestLayouts("--").state(1, State.DRAINED).add("t", 0, 0, 1), Goal.BALANCE, "needs 2 brokers");
+        assertUnmet(
+                new TestLayouts("--").state(1, State.DRAINED).add("t", 0, 0, 1), TestGoals.BALANCE, "needs 2 brokers");
         assertUnmet(new TestLayouts("--").state(0, State.DEAD).add("t", 0, 0), Goal.HEAL, "no live replica");
         assertUnmet(
                 new TestLayouts("--").add("t", 0, both, both, 2, Optional.empty()),
                 factor(1),
                 "min.insync.replicas (2)");
-        assertUnmet(new TestLayouts("--").state(0, State.DRAINED).room(1, 9).add("t", 10, 0), Goal.BALANCE, "room");
+        assertUnmet(
+                new TestLayouts("--").state(0, State.DRAINED).room(1, 9).add("t", 10, 0), TestGoals.BALANCE, "room");
         assertUnmet(
                 new TestLayouts("---")
                         .state(1, State.DEAD)
@@ -118,14 +120,14 @@ class PlannerTest {
                 new TestLayouts("---")
                         .state(1, State.DRAINED)
                         .add("t", 0, both, both, 1, Optional.of("it is being reassigned")),
-                Goal.BALANCE,
+                TestGoals.BALANCE,
                 "being reassigned");
     }
 
     @Test
     void brokersWithoutARackAreNamedAndTheKnownRacksAreRespected() {
         Proposal proposal =
-                Planner.plan(new TestLayouts("aa-").add("t", 0, 0, 1).build(), Goal.BALANCE);
+                Planner.plan(new TestLayouts("aa-").add("t", 0, 0, 1).build(), TestGoals.BALANCE);
 
         assertThat(proposal.moves()).extracting(Move::to).containsExactly(Replicas.of(0, 2));
         assertThat(proposal.problems())
@@ -188,7 +190,7 @@ class PlannerTest {
         Layout layout =
                 new TestLayouts("---").add("t", 0, 0, 1).build().withEach(each -> each.withOffline(Replicas.of(1)));
         assertThat(Planner.plan(layout, Goal.HEAL).moves()).extracting(Move::to).containsExactly(Replicas.of(0, 2));
-        assertThat(Planner.plan(layout, Goal.BALANCE).moves())
+        assertThat(Planner.plan(layout, TestGoals.BALANCE).moves())
                 .extracting(Move::to)
                 .containsExactly(Replicas.of(0, 2));
         assertThat(Planner.plan(layout.keepingOffline(Set.of(1)), Goal.HEAL).moves())

@@ -1,5 +1,6 @@
 package io.regent.controller.sim.check;
 
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.controller.sim.PlanEvent;
 import io.regent.controller.sim.SimWorld;
@@ -41,7 +42,7 @@ public final class MaintenanceChecks {
                 || !image.marks().equals(world.storedPlan().marks())) {
             return;
         }
-        RestartCheck check = RestartCheck.of(marked, image);
+        RestartCheck check = RestartCheck.of(marked, image, TestSettings.AMPLE_SPACE);
         if (check.atRisk().isEmpty()) {
             world.trace().add("maintenance admits " + marked);
             admitted = marked;

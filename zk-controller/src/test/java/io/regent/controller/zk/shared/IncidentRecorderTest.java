@@ -3,7 +3,7 @@ package io.regent.controller.zk.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.NodeSettings;
 import io.regent.controller.status.Sightings;
@@ -24,8 +24,7 @@ class IncidentRecorderTest {
 
     private static IncidentRecorder elected(ZkSession session, Sightings sightings) {
         IncidentRecorder recorder = new IncidentRecorder(
-                new NodeSettings(
-                        1, Candidacy.ORDINARY, false, ControllerSettings.DEFAULTS, false, 300_000, false, false),
+                new NodeSettings(1, Candidacy.ORDINARY, false, TestSettings.DEFAULTS, false, 300_000, false, false),
                 sightings,
                 session);
         recorder.start();

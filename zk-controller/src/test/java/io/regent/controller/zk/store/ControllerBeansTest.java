@@ -79,7 +79,8 @@ class ControllerBeansTest {
             }
             String unclean = "type=ControllerStats,name=UncleanLeaderElectionsPerSec";
             assertThat(read(unclean, "Count")).isEqualTo(0L);
-            node.ask(new ControllerRequests.ElectLeaders(ControllerRequests.ElectionType.UNCLEAN, Optional.empty()));
+            node.ask(new ControllerRequests.ElectLeaders(
+                    ControllerRequests.ElectionType.UNCLEAN, Optional.empty(), /* timeoutMs= */ 60_000));
             assertThat(read(unclean, "Count")).isEqualTo(1L);
             assertThat(read("type=ControllerEventManager,name=EventQueueSize", "Value"))
                     .isInstanceOf(Integer.class);

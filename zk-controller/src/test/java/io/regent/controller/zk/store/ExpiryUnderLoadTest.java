@@ -55,7 +55,8 @@ class ExpiryUnderLoadTest {
         int answered = 0;
         while (!stopped) {
             try {
-                node.ask(new ControllerRequests.ElectLeaders(ElectionType.PREFERRED, Optional.empty()));
+                node.ask(new ControllerRequests.ElectLeaders(
+                        ElectionType.PREFERRED, Optional.empty(), /* timeoutMs= */ 60_000));
                 answered++;
             } catch (ExecutionException e) {
                 assertThat(e).as("between two terms").hasCauseInstanceOf(NotControllerException.class);

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.regent.common.net.HostResolver;
 import io.regent.controller.ControllerNode;
 import io.regent.controller.core.GivenBrokers;
-import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.FakeBroker;
 import io.regent.controller.link.transport.Connector;
@@ -94,7 +94,7 @@ class PreferredTermTest {
         Optional<BrokerRegistration> unregistered =
                 onlyRules ? Optional.of(registration(id, listener.port())) : Optional.empty();
         ControllerNode controller = zk.own(new ControllerNode(
-                new NodeSettings(id, candidacy, onlyRules, ControllerSettings.DEFAULTS, false, 300_000, false, false),
+                new NodeSettings(id, candidacy, onlyRules, TestSettings.DEFAULTS, false, 300_000, false, false),
                 new ZkStore(session, id, registrar::isRegistered),
                 new BrokerChannels(
                         new LinkSettings(id, speaksTo, 5_000, 100_000_000, unregistered),

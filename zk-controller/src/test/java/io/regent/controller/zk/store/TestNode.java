@@ -4,6 +4,7 @@ import io.regent.common.net.HostResolver;
 import io.regent.controller.ControllerNode;
 import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
@@ -34,8 +35,15 @@ record TestNode(
      * The states that tests write before a node starts are older than its registration, so it waits for absent
      * replicas.
      */
-    private static final ControllerSettings SETTINGS =
-            new ControllerSettings(false, 1, (short) 1, true, 10, ControllerSettings.DEFAULTS.protocol(), 500);
+    private static final ControllerSettings SETTINGS = new ControllerSettings(
+            false,
+            1,
+            (short) 1,
+            true,
+            10,
+            TestSettings.DEFAULTS.protocol(),
+            500,
+            ControllerSettings.DEFAULT_HANDOVER_STEP);
 
     /** Starts a registered node that runs for controller. It stops with the fixture. */
     static TestNode start(ZkFixture zk, int id) throws Exception {

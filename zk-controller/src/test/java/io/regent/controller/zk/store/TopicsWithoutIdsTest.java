@@ -3,7 +3,7 @@ package io.regent.controller.zk.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.controller.core.decision.ControllerSettings;
+import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ProtocolLevel;
@@ -32,7 +32,7 @@ class TopicsWithoutIdsTest {
     @BeforeEach
     void start() throws Exception {
         zk = new ZkFixture().withRoots();
-        node = TestNode.start(zk, 1, new ControllerSettings(false, 1, (short) 1, true, 10, ProtocolLevel.V2_4));
+        node = TestNode.start(zk, 1, TestSettings.of(false, ProtocolLevel.V2_4));
         await().atMost(TIMEOUT).until(() -> image().isLive(1));
     }
 

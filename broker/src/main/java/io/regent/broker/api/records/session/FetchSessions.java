@@ -2,9 +2,10 @@ package io.regent.broker.api.records.session;
 
 import com.yammer.metrics.core.Meter;
 import io.regent.broker.api.records.session.FetchSession.Usage;
-import io.regent.broker.metrics.LimitNotice;
 import io.regent.broker.replica.serving.FetchSet;
 import io.regent.broker.replica.serving.Fetches;
+import io.regent.common.AttemptLimit;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -50,7 +51,7 @@ public final class FetchSessions implements AutoCloseable {
     private static final String PARTITIONS_METRIC = "NumIncrementalFetchPartitionsCached";
 
     private final Time time;
-    private final LimitNotice notice = new LimitNotice();
+    private final AttemptLimit logLines = AttemptLimit.oncePer(Duration.ofMinutes(5));
     private final KafkaMetricsGroup metrics = new KafkaMetricsGroup("kafka.server", "FetchSessionCache");
 
     /** Guarded by this object's lock, which every fetch needs: work on a session's partitions is done outside it. */
@@ -150,7 +151,7 @@ public final class FetchSessions implements AutoCloseable {
         if (cache.put(session, Usage.of(partitions, nowMs))) {
             return session.id;
         }
-        if (notice.isDue()) {
+        if (logLines.tryAcquire(Time.SYSTEM.hiResClockMs())) {
             LOG.info(
                     "The cache of fetch sessions is full, with {} sessions of {} partitions. Further clients fetch without a session, which costs more."
                             + " Raise max.incremental.fetch.session.cache.slots or the heap.",

@@ -2,6 +2,7 @@ package io.regent.lab.drill.application;
 
 import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.node.KafkaClients;
+import io.regent.lab.node.Waiting;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -195,13 +196,6 @@ public final class Application implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        threads.forEach(Thread::interrupt);
-        try {
-            for (Thread thread : threads) {
-                thread.join(CLOSE_TIMEOUT_MS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Waiting.stop(threads, CLOSE_TIMEOUT_MS);
     }
 }

@@ -47,11 +47,11 @@ public record DrainOutcome(
             differences.add("the plan did not finish");
         }
         if (kills < KILLS) {
-            differences.add("the controller was killed " + Numbers.count(kills, "time") + " during the plan instead of "
-                    + KILLS);
+            differences.add(
+                    "the controller was killed " + Units.count(kills, "time") + " during the plan instead of " + KILLS);
         }
         if (replicasLeft > 0) {
-            differences.add("broker " + broker + " still has " + Numbers.count(replicasLeft, "replica"));
+            differences.add("broker " + broker + " still has " + Units.count(replicasLeft, "replica"));
         }
         if (!throttlesLeft.isEmpty()) {
             differences.add("throttles are left (" + String.join(", ", throttlesLeft) + ")");

@@ -1,8 +1,8 @@
 package io.regent.lab.drill.fault;
 
+import io.regent.admin.common.Units;
 import io.regent.admin.connect.ZooKeeperView;
 import io.regent.lab.drill.system.BrokerAddress;
-import io.regent.lab.report.Numbers;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanStatus;
 import java.util.List;
@@ -72,7 +72,7 @@ final class DrainRun {
         PlanHead plan = commands.start(Set.of(drained), BYTES_PER_SECOND);
         long startNanos = System.nanoTime();
         scene.begin();
-        scene.mark(Stage.APPLIED, "a plan of " + Numbers.count(plan.moveCount(), "move") + " drains broker " + drained);
+        scene.mark(Stage.APPLIED, "a plan of " + Units.count(plan.moveCount(), "move") + " drains broker " + drained);
         // The drill's thread may be waiting for a broker when the plan ends.
         try (PlanEnd end = new PlanEnd(() -> commands.status(plan))) {
             int kills = follow(watch, end);

@@ -1,5 +1,6 @@
 package io.regent.lab.drill.report;
 
+import io.regent.admin.output.Document;
 import io.regent.lab.drill.application.Activity;
 import io.regent.lab.drill.application.ApplicationResult;
 import io.regent.lab.drill.application.ApplicationResult.Round;
@@ -8,7 +9,6 @@ import io.regent.lab.drill.application.Phase;
 import io.regent.lab.drill.fault.RollingRestart;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
-import io.regent.lab.report.Fields;
 import io.regent.lab.report.Numbers;
 import io.regent.lab.report.Row;
 import io.regent.lab.report.Table;
@@ -124,15 +124,15 @@ public final class ApplicationReport {
         return activity.name().toLowerCase(Locale.ROOT);
     }
 
-    static Fields fields(ApplicationResult result) {
-        return Fields.of("clients", result.profile().key())
+    static Document fields(ApplicationResult result) {
+        return Document.of("clients", result.profile().key())
                 .with(
                         "rounds",
                         result.rounds().stream().map(ApplicationReport::ofRound).toList());
     }
 
-    private static Fields ofRound(Round round) {
-        return Fields.of("fault", round.fault())
+    private static Document ofRound(Round round) {
+        return Document.of("fault", round.fault())
                 .with("failoverMs", pauses(round, Phase.FAILOVER))
                 .with("returnMs", pauses(round, Phase.RETURN))
                 .with("withoutFaultMs", pauses(round, Phase.WITHOUT_FAULT))
@@ -141,10 +141,10 @@ public final class ApplicationReport {
                 .with("resumed", round.resumed());
     }
 
-    private static Fields pauses(Round round, Phase phase) {
-        Fields fields = Fields.NONE;
+    private static Document pauses(Round round, Phase phase) {
+        Document fields = new Document();
         for (Activity activity : Activity.values()) {
-            fields = fields.with(name(activity), round.pauseMs(phase, activity));
+            fields.withPresent(name(activity), round.pauseMs(phase, activity));
         }
         return fields;
     }

@@ -1,10 +1,10 @@
 package io.regent.lab.drill.report;
 
 import io.regent.admin.common.Units;
+import io.regent.admin.output.Document;
 import io.regent.lab.drill.fault.DrainOutcome;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
-import io.regent.lab.report.Fields;
 import io.regent.lab.report.Numbers;
 import io.regent.lab.report.Row;
 import io.regent.lab.report.Table;
@@ -66,9 +66,7 @@ final class DrainReport {
         return tables.isEmpty() ? Optional.empty() : Optional.of(new Block.Section("drain", "Drain", tables));
     }
 
-    static Fields fields(DrainOutcome drain) {
-        return Fields.NONE
-                .withRows(drain, ROWS)
-                .with("passed", drain.differences().isEmpty());
+    static Document fields(DrainOutcome drain) {
+        return Row.fields(drain, ROWS).with("passed", drain.differences().isEmpty());
     }
 }

@@ -2,6 +2,8 @@ package io.regent.lab.drill.report;
 
 import static io.regent.lab.report.Html.tag;
 
+import io.regent.admin.common.Units;
+import io.regent.admin.output.Document;
 import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.Verdict;
 import io.regent.lab.drill.transfer.TransferLoad;
@@ -11,7 +13,6 @@ import io.regent.lab.group.GroupVerdict;
 import io.regent.lab.report.AuditFigure;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
-import io.regent.lab.report.Fields;
 import io.regent.lab.report.Html;
 import io.regent.lab.report.HtmlRenderer;
 import io.regent.lab.report.Numbers;
@@ -128,11 +129,11 @@ public final class DrillReport {
     public static List<String> facts(DrillResult drill) {
         DrillWorkload load = drill.workload();
         List<String> facts = new ArrayList<>(List.of(
-                Numbers.count(drill.rounds().getFirst().brokers().size(), "broker") + ", "
-                        + Numbers.count(load.partitions(), "partition") + ", "
-                        + Numbers.count(load.replicationFactor(), "replica"),
+                Units.count(drill.rounds().getFirst().brokers().size(), "broker") + ", "
+                        + Units.count(load.partitions(), "partition") + ", "
+                        + Units.count(load.replicationFactor(), "replica"),
                 "min.insync.replicas " + load.minInsyncReplicas(),
-                Numbers.count(load.recordsPerSecond()) + " records/s, acks=all"
+                Units.number(load.recordsPerSecond()) + " records/s, acks=all"
                         + (load.transactions() ? ", and transactions" : "")));
         drill.security().ifPresent(facts::add);
         return List.copyOf(facts);
@@ -194,22 +195,22 @@ public final class DrillReport {
     }
 
     /** The drill's JSON, with times in milliseconds. */
-    public static Fields fields(DrillResult drill) {
-        return Fields.of("cluster", drill.cluster())
+    public static Document fields(DrillResult drill) {
+        return Document.of("cluster", drill.cluster())
                 .with("secured", drill.security().isPresent())
                 .with("workload", fields(drill.workload()))
-                .withRows(drill, WAITS)
+                .with(Row.fields(drill, WAITS))
                 .with(
                         "longestGapMsByPartition",
                         drill.longestGapsNanos().stream().map(Numbers::toMs).toList())
-                .withRows(drill, RECORDS)
+                .with(Row.fields(drill, RECORDS))
                 .with("passed", drill.passed())
                 .with("rounds", drill.rounds().stream().map(RoundResult::fields).toList())
                 .with(
                         "faults",
                         drill.judgements().stream().map(DrillReport::fields).toList())
-                .with("transactions", drill.transfers().map(DrillReport::fields))
-                .with("groups", drill.groups().map(DrillReport::fields))
+                .withPresent("transactions", drill.transfers().map(DrillReport::fields))
+                .withPresent("groups", drill.groups().map(DrillReport::fields))
                 .with(
                         "applications",
                         drill.applications().stream()
@@ -217,27 +218,26 @@ public final class DrillReport {
                                 .toList());
     }
 
-    private static Fields fields(GroupVerdict verdict) {
-        return Fields.NONE
-                .withRows(verdict, GROUPS)
-                .with("failure", verdict.failure())
+    private static Document fields(GroupVerdict verdict) {
+        return Row.fields(verdict, GROUPS)
+                .withPresent("failure", verdict.failure())
                 .with("passed", verdict.passed());
     }
 
-    private static Fields fields(TransferVerdict verdict) {
-        return Fields.NONE.withRows(verdict, TRANSACTIONS).with("passed", verdict.passed());
+    private static Document fields(TransferVerdict verdict) {
+        return Row.fields(verdict, TRANSACTIONS).with("passed", verdict.passed());
     }
 
-    private static Fields fields(DrillWorkload workload) {
-        return Fields.of("topic", workload.topic())
+    private static Document fields(DrillWorkload workload) {
+        return Document.of("topic", workload.topic())
                 .with("partitions", workload.partitions())
                 .with("replicationFactor", workload.replicationFactor())
                 .with("minInsyncReplicas", workload.minInsyncReplicas())
                 .with("recordsPerSecond", workload.recordsPerSecond());
     }
 
-    private static Fields fields(Judgement judgement) {
-        return Fields.of("fault", judgement.fault())
+    private static Document fields(Judgement judgement) {
+        return Document.of("fault", judgement.fault())
                 .with("expected", judgement.expected().text())
                 .with("rule", judgement.expected().rule())
                 .with("waitedMs", judgement.waitedMs())

@@ -2,12 +2,12 @@ package io.regent.lab.drill.report;
 
 import static io.regent.lab.report.Html.tag;
 
+import io.regent.admin.output.Document;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.report.BarChart;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
 import io.regent.lab.report.Colour;
-import io.regent.lab.report.Fields;
 import io.regent.lab.report.Numbers;
 import io.regent.lab.report.Report;
 import io.regent.lab.report.Row;
@@ -59,7 +59,7 @@ public final class FailoverReport {
                 List.copyOf(blocks),
                 results.stream()
                         .map(result ->
-                                Fields.of("name", result.name()).with("drill", DrillReport.fields(result.drill())))
+                                Document.of("name", result.name()).with("drill", DrillReport.fields(result.drill())))
                         .toList());
     }
 

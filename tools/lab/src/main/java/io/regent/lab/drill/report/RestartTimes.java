@@ -1,9 +1,9 @@
 package io.regent.lab.drill.report;
 
+import io.regent.admin.output.Document;
 import io.regent.lab.drill.fault.RollingRestart;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.report.Cell;
-import io.regent.lab.report.Fields;
 import io.regent.lab.report.Row;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +57,7 @@ record RestartTimes(List<Long> stopsMs, List<Long> returnsMs, long totalMs) {
                         allOf(drill).stream().map(samples).flatMap(List::stream).toList()));
     }
 
-    Fields fields() {
-        return Fields.of("stopsMs", stopsMs).with("returnsMs", returnsMs).with("totalMs", totalMs);
+    Document fields() {
+        return Document.of("stopsMs", stopsMs).with("returnsMs", returnsMs).with("totalMs", totalMs);
     }
 }

@@ -2,6 +2,7 @@ package io.regent.lab.drill.report;
 
 import static io.regent.lab.report.Html.tag;
 
+import io.regent.admin.common.Units;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Faults;
 import io.regent.lab.drill.fault.LostSite;
@@ -116,7 +117,7 @@ public final class RoundHtml {
                                 + (Faults.named(round.fault()).needs().contains(Need.RACKS) ? "the rack of " : "")
                                 + "broker " + round.victim().id() + " before the fault.")
                 + (hidden > 0
-                        ? " Not drawn: " + Numbers.count(hidden, "partition") + " with shorter or equal waits."
+                        ? " Not drawn: " + Units.count(hidden, "partition") + " with shorter or equal waits."
                         : "");
     }
 

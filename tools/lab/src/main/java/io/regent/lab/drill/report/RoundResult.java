@@ -1,12 +1,12 @@
 package io.regent.lab.drill.report;
 
 import io.regent.admin.connect.ActiveController;
+import io.regent.admin.output.Document;
 import io.regent.lab.drill.fault.DrainOutcome;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.Gap;
 import io.regent.lab.drill.system.BrokerAddress;
-import io.regent.lab.report.Fields;
 import io.regent.lab.report.Numbers;
 import java.util.Comparator;
 import java.util.List;
@@ -73,12 +73,12 @@ public record RoundResult(
     }
 
     /** The round's JSON, with times in milliseconds. */
-    Fields fields() {
-        List<Fields> allGaps = IntStream.range(0, gaps.size())
+    Document fields() {
+        List<Document> allGaps = IntStream.range(0, gaps.size())
                 .boxed()
                 .flatMap(partition -> gaps.get(partition).stream().map(gap -> fields(partition, gap)))
                 .toList();
-        return Fields.of("fault", fault)
+        return Document.of("fault", fault)
                 .with("title", title)
                 .with("brokers", brokers)
                 .with("controllerBefore", controllerBefore.brokerId())
@@ -91,13 +91,13 @@ public record RoundResult(
                         longestGapsNanos().stream().map(Numbers::toMs).toList())
                 .with("gaps", allGaps)
                 .with("recovered", recovered)
-                .with("drain", drain.map(DrainReport::fields))
-                .with("restart", RestartTimes.of(this).map(RestartTimes::fields))
+                .withPresent("drain", drain.map(DrainReport::fields))
+                .withPresent("restart", RestartTimes.of(this).map(RestartTimes::fields))
                 .with("timeline", moments.stream().map(TimelineEvent::fields).toList());
     }
 
-    private static Fields fields(int partition, Gap gap) {
-        return Fields.of("partition", partition)
+    private static Document fields(int partition, Gap gap) {
+        return Document.of("partition", partition)
                 .with("fromMs", Numbers.toMs(gap.fromNanos()))
                 .with("toMs", Numbers.toMs(gap.toNanos()));
     }

@@ -1,7 +1,7 @@
 package io.regent.lab.drill.report;
 
+import io.regent.admin.output.Document;
 import io.regent.lab.drill.fault.Stage;
-import io.regent.lab.report.Fields;
 import io.regent.lab.report.Numbers;
 import java.util.OptionalInt;
 
@@ -22,10 +22,10 @@ public record TimelineEvent(Stage stage, long afterNanos, String text, OptionalI
         return afterNanos / 1_000_000;
     }
 
-    Fields fields() {
-        return Fields.of("ms", Numbers.toMs(afterNanos))
+    Document fields() {
+        return Document.of("ms", Numbers.toMs(afterNanos))
                 .with("stage", stage.name())
                 .with("text", text)
-                .with("broker", broker.stream().boxed().findFirst());
+                .withPresent("broker", broker.stream().boxed().findFirst());
     }
 }

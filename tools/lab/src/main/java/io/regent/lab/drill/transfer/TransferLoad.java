@@ -2,6 +2,7 @@ package io.regent.lab.drill.transfer;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.lab.node.KafkaClients;
+import io.regent.lab.node.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -114,13 +115,6 @@ public final class TransferLoad implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.forEach(Thread::interrupt);
-        try {
-            for (Thread thread : threads) {
-                thread.join(CLOSE_TIMEOUT_MS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Waiting.stop(threads, CLOSE_TIMEOUT_MS);
     }
 }

@@ -1,7 +1,7 @@
 package io.regent.lab.traffic.workload;
 
 import io.regent.admin.common.CommandFailure;
-import io.regent.lab.report.Numbers;
+import io.regent.admin.common.Units;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +41,7 @@ final class Deliveries {
         int missing = acknowledged - from - consumed.get(from, acknowledged).cardinality();
         return missing == 0
                 ? Optional.empty()
-                : Optional.of("the consumer did not get " + Numbers.count(missing, "acknowledged record"));
+                : Optional.of("the consumer did not get " + Units.count(missing, "acknowledged record"));
     }
 
     /** The latencies since the last call. */

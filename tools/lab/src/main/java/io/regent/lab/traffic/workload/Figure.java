@@ -1,6 +1,6 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.lab.report.Numbers;
+import io.regent.admin.common.Units;
 import java.util.Locale;
 
 /** What is reported of a workload. A {@code %s} in a label stands for the workload's unit. */
@@ -53,6 +53,6 @@ enum Figure {
                 Locale.ROOT,
                 label,
                 workload.kind.unit,
-                pace == 0 ? "" : " at " + Numbers.count(pace, isMessaging ? "record" : "request") + " a second");
+                pace == 0 ? "" : " at " + Units.count(pace, isMessaging ? "record" : "request") + " a second");
     }
 }

@@ -1,7 +1,7 @@
 package io.regent.lab.traffic.workload;
 
+import io.regent.admin.common.Units;
 import io.regent.lab.node.StoredLogs;
-import io.regent.lab.report.Numbers;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -49,10 +49,10 @@ final class Ledger {
                 .filter(partition -> records[partition] != stored.records[partition]
                         || digests[partition] != stored.digests[partition])
                 .mapToObj(partition ->
-                        "partition " + partition + " holds " + Numbers.count(stored.records[partition], "record")
+                        "partition " + partition + " holds " + Units.count(stored.records[partition], "record")
                                 + (records[partition] == stored.records[partition]
                                         ? ", but not those that were acknowledged"
-                                        : " instead of the " + Numbers.count(records[partition]) + " acknowledged"))
+                                        : " instead of the " + Units.number(records[partition]) + " acknowledged"))
                 .findFirst();
     }
 }

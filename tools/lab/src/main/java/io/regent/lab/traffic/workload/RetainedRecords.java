@@ -1,7 +1,7 @@
 package io.regent.lab.traffic.workload;
 
+import io.regent.admin.common.Units;
 import io.regent.lab.node.StoredLogs;
-import io.regent.lab.report.Numbers;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -38,8 +38,8 @@ record RetainedRecords(String topic, List<Long> acknowledged, long retentionByte
         for (int partition = 0; partition < tails.length; partition++) {
             Tail tail = tails[partition];
             if (tail.endOffset != acknowledged.get(partition)) {
-                return Optional.of("partition " + partition + " ends after " + Numbers.count(tail.endOffset, "record")
-                        + " instead of the " + Numbers.count(acknowledged.get(partition)) + " acknowledged");
+                return Optional.of("partition " + partition + " ends after " + Units.count(tail.endOffset, "record")
+                        + " instead of the " + Units.number(acknowledged.get(partition)) + " acknowledged");
             }
             boolean hasGap = tail.startOffset > logs.firstOffset(new TopicPartition(topic, partition));
             if (hasGap || (tail.startOffset > 0 && tail.bytes < retentionBytes)) {

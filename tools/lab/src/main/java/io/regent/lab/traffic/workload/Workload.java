@@ -3,8 +3,8 @@ package io.regent.lab.traffic.workload;
 import com.google.common.base.Splitter;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Nearest;
+import io.regent.admin.common.Units;
 import io.regent.common.Printable;
-import io.regent.lab.report.Numbers;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -125,7 +125,7 @@ public enum Workload {
     }
 
     String description() {
-        String partitions = Numbers.count(writes.partitions(), "partition");
+        String partitions = Units.count(writes.partitions(), "partition");
         String what = switch (kind) {
             case PRODUCE -> writes.description();
             case CATCH_UP -> "one consumer reads old batches of 64 KB";
@@ -137,6 +137,6 @@ public enum Workload {
             case MESSAGING -> "a Java producer and a consumer group, keyed records of 1 KB for " + partitions;
             case IDLE -> partitions + " without clients";
         };
-        return what + "; " + Numbers.count(setup.brokers(), "replica") + (setup.secure() ? "; TLS" : "");
+        return what + "; " + Units.count(setup.brokers(), "replica") + (setup.secure() ? "; TLS" : "");
     }
 }

@@ -1,11 +1,12 @@
 package io.regent.lab.traffic.workload;
 
+import io.regent.admin.output.Document;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
-import io.regent.lab.report.Fields;
 import io.regent.lab.report.Invocation;
 import io.regent.lab.report.Numbers;
 import io.regent.lab.report.Report;
+import io.regent.lab.report.Row;
 import io.regent.lab.report.Table;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -71,8 +72,7 @@ final class WorkloadReport {
         List<Block> blocks = new ArrayList<>();
         blocks.add(new Block.Headline(List.of("What requests cost the brokers"), List.of(), failures()));
         blocks.addAll(tables(results.keySet()));
-        Fields data = Fields.NONE
-                .withRows(invocation, Invocation.ROWS)
+        Document data = Row.fields(invocation, Invocation.ROWS)
                 .with("workloads", results.keySet().stream().map(this::fields).toList())
                 .with("failures", failures());
         return new Report("Workloads", blocks, data);
@@ -151,30 +151,29 @@ final class WorkloadReport {
                 : Numbers.rounded(value);
     }
 
-    private Fields fields(Workload workload) {
-        List<Fields> measured = results.get(workload).keySet().stream()
+    private Document fields(Workload workload) {
+        List<Document> measured = results.get(workload).keySet().stream()
                 .map(system -> withFigures(
-                        Fields.of("name", system),
+                        Document.of("name", system),
                         figure -> value(workload, system, figure).filter(Double::isFinite)))
                 .toList();
-        return Fields.of("name", workload.label())
+        return Document.of("name", workload.label())
                 .with("description", workload.description())
                 .with("pace", workload.pace)
                 .with("systems", measured)
-                .with("ratios", withFigures(Fields.NONE, figure -> ratio(workload, figure)))
+                .with("ratios", withFigures(new Document(), figure -> ratio(workload, figure)))
                 .with(
                         "goals",
                         withFigures(
-                                Fields.NONE,
+                                new Document(),
                                 figure -> GoalsField.of(workload, figure)
                                         .filter(goal -> figuresOf(workload).contains(figure))));
     }
 
-    private static Fields withFigures(Fields fields, Function<Figure, Optional<Double>> value) {
-        Fields all = fields;
+    private static Document withFigures(Document fields, Function<Figure, Optional<Double>> value) {
         for (Figure figure : Figure.values()) {
-            all = all.with(figure.key, value.apply(figure));
+            fields.withPresent(figure.key, value.apply(figure));
         }
-        return all;
+        return fields;
     }
 }

@@ -1,6 +1,6 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.lab.report.Numbers;
+import io.regent.admin.common.Units;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.record.CompressionType;
@@ -77,9 +77,9 @@ record Writes(
     }
 
     String description() {
-        return Numbers.count(connections, "connection") + ", a request has " + Numbers.count(records, "record") + " of "
+        return Units.count(connections, "connection") + ", a request has " + Units.count(records, "record") + " of "
                 + valueBytes + " B" + (codec == CompressionType.NONE ? "" : " in " + codec.name) + " for "
                 + (partitions == 1 ? "" : (batches == 1 ? "" : "each of ") + batches + " of ")
-                + Numbers.count(partitions, "partition");
+                + Units.count(partitions, "partition");
     }
 }

@@ -2,12 +2,12 @@ package io.regent.lab.drill.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.admin.output.Document;
 import io.regent.lab.drill.application.Activity;
 import io.regent.lab.drill.application.ApplicationResult;
 import io.regent.lab.drill.application.ClientProfile;
 import io.regent.lab.drill.application.Phase;
 import io.regent.lab.report.Block;
-import io.regent.lab.report.Fields;
 import io.regent.lab.report.Report;
 import io.regent.lab.report.TextRenderer;
 import java.util.List;
@@ -23,7 +23,7 @@ class ApplicationReportTest {
                         new ApplicationResult(ClientProfile.TUNED, List.of(round("kill", 500), round("hang", 3_100)))))
                 .orElseThrow();
 
-        assertThat(String.join("\n", TextRenderer.lines(new Report("", List.of(section), Fields.NONE))))
+        assertThat(String.join("\n", TextRenderer.lines(new Report("", List.of(section), new Document()))))
                 .containsPattern("kill .*default settings .*guide's settings\n +Pause of writes, ms +400 +500")
                 .containsPattern("hang .*\n +Pause of writes, ms +30,000 +3,100")
                 .doesNotContain("Pause of transactions");

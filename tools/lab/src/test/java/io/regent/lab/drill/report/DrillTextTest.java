@@ -11,7 +11,6 @@ import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.group.GroupVerdict;
 import io.regent.lab.report.AuditFigure;
-import io.regent.lab.report.JsonRenderer;
 import io.regent.lab.report.TextRenderer;
 import java.util.List;
 import java.util.Map;
@@ -138,7 +137,7 @@ class DrillTextTest {
 
     @Test
     void theFileForProgramsHoldsFiguresAndTimeline() {
-        assertThat(JsonRenderer.text(DrillReport.of(result(verdict(0, 0), true))))
+        assertThat(DrillReport.of(result(verdict(0, 0), true)).json())
                 .contains("\"longestGapMs\" : 160.0", "\"lost\" : 0", "\"stage\" : \"KILLED\"", "\"passed\" : true");
     }
 
@@ -169,6 +168,6 @@ class DrillTextTest {
 
         assertThat(result.passed()).isFalse();
         assertThat(DrillText.conclusion(result)).isEqualTo("FAILED: Assignments that a coordinator lost: 2.");
-        assertThat(JsonRenderer.text(DrillReport.of(result))).contains("\"assignmentsLost\" : 2");
+        assertThat(DrillReport.of(result).json()).contains("\"assignmentsLost\" : 2");
     }
 }

@@ -8,7 +8,6 @@ import com.google.common.collect.Maps;
 import io.regent.lab.PromisedTable;
 import io.regent.lab.ReportText;
 import io.regent.lab.report.Invocation;
-import io.regent.lab.report.JsonRenderer;
 import io.regent.lab.report.Report;
 import java.io.IOException;
 import java.time.Instant;
@@ -56,8 +55,7 @@ class WorkloadReportTest {
         report.add(Workload.SMALL_3, "Kafka", Map.of(Figure.P99, Figure.NOT_SUSTAINED));
 
         assertThat(ReportText.cells(whole())).contains("p99 at 1,500 requests a second, µs|800|not sustained|-");
-        JsonNode workload =
-                new ObjectMapper().readTree(JsonRenderer.text(whole())).at("/workloads/0");
+        JsonNode workload = new ObjectMapper().readTree(whole().json()).at("/workloads/0");
         assertThat(workload.findValuesAsText("p99Micros")).containsExactly("800.0", "2.0");
         assertThat(workload.get("ratios")).isEmpty();
     }
@@ -73,7 +71,7 @@ class WorkloadReportTest {
                         "resident memory of the largest broker, MB|250|500|-|2.00");
         assertThat(ReportText.cells(whole()).toString()).doesNotContain("Goal", "missed");
         assertThat(new ObjectMapper()
-                        .readTree(JsonRenderer.text(whole()))
+                        .readTree(whole().json())
                         .at("/workloads/0/goals/" + Figure.RESIDENT.key)
                         .asDouble())
                 .isEqualTo(2);

@@ -1,4 +1,4 @@
-package io.regent.view.cluster;
+package io.regent.admin.reading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,7 +34,7 @@ class LatestTest {
     @Test
     void withoutAResponseTheValueIsNotKnownAndNoSecondRequestIsSent() {
         assertThat(latest.read().join()).isEmpty();
-        nowMs.addAndGet(Latest.INTERVAL_MS);
+        nowMs.addAndGet(Latest.STEADY.intervalMs());
         assertThat(latest.read().join()).isEmpty();
         assertThat(requests).hasSize(1);
     }
@@ -42,7 +42,7 @@ class LatestTest {
     @Test
     void aValueOutlastsAFailedRefreshButOnlyForAFewSeconds() {
         readAndRespond("none");
-        nowMs.set(Latest.MAX_AGE_MS);
+        nowMs.set(Latest.STEADY.maxAgeMs());
         CompletableFuture<Optional<String>> read = latest.read();
         requests.getLast().completeExceptionally(new IOException("no controller"));
         assertThat(read.join()).contains("none");

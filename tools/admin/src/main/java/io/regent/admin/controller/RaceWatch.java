@@ -20,37 +20,52 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 
 /**
- * Follows {@code /controller} across lost sessions. Its state belongs to the session's thread, and any thread may call
- * {@link #next}.
+ * Follows {@code /controller} across lost sessions, and reports each change as a {@link RaceStep}. Its state belongs to
+ * the session's thread, and any thread may call {@link #next}.
  */
 public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
-    /** The oldest steps are dropped if nobody reads the output for this many. */
+    /** The limit on unread steps. Beyond it, the oldest steps are dropped. */
     private static final int MAX_UNREAD = 10_000;
 
     private final Confirmation confirmation;
     private final ZkSession session;
     private final BlockingQueue<RaceStep> steps = new LinkedBlockingQueue<>(MAX_UNREAD);
 
-    /** A single instance, so that setting the watch again does not duplicate events. */
+    /** One watcher is reused, so that setting the watch again does not duplicate events. */
     private final Watcher watcher = this::notified;
 
-    /** Volatile, so that the queries of the brokers end with their term. */
-    private volatile Optional<Holder> holder = Optional.empty();
+    /** This field is volatile, because the threads that query the brokers stop when the controller changes. */
+    private volatile State state = new Absent();
 
-    private Optional<Vacancy> vacancy = Optional.empty();
-    private long notifiedMs;
-    private long notifiedZxid = WatchedEvent.NO_ZXID;
-    private boolean isReplaced;
-    private boolean isLost;
+    private Change lastChange = new Change(0, WatchedEvent.NO_ZXID, false);
+    private boolean isConnectionLost;
 
-    private record Vacancy(int formerId, long sinceMs) {}
+    /**
+     * What the watch knows of {@code /controller}. The first read of each connection finds it {@code Held} or
+     * {@code Absent}. When its holder loses it, it is {@code Vacated}, and after an election it is {@code Held} again.
+     */
+    private sealed interface State {}
+
+    private record Absent() implements State {}
+
+    private record Held(Holder holder) implements State {}
+
+    private record Vacated(int formerId, long sinceMs) implements State {}
+
+    /** A transaction that changed the znode. One that replaces the znode causes two notifications with one zxid. */
+    private record Change(long atMs, long zxid, boolean isReplacement) {
+        Change notified(long nextZxid, long nowMs) {
+            boolean isSame = nextZxid != WatchedEvent.NO_ZXID && nextZxid == zxid;
+            return new Change(isSame ? atMs : nowMs, nextZxid, isSame);
+        }
+    }
 
     private RaceWatch(OperatedCluster cluster) {
         this.confirmation = new Confirmation(cluster);
         this.session = cluster.session();
     }
 
-    /** The watch is set once its first step has arrived. */
+    /** Starts a watch. It notices all changes from the moment at which {@link #next} returns the first step. */
     public static RaceWatch start(OperatedCluster cluster) {
         RaceWatch watch = new RaceWatch(cluster);
         watch.session.thread().execute(() -> {
@@ -69,14 +84,10 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
     public void began(ZkHandle handle) {
         Calls.then(handle.watch(ControllerZnode.PATH, AddWatchMode.PERSISTENT, watcher), set -> {}, this::failed);
         read(handle, found -> {
-            holder = found;
-            vacancy = Optional.empty();
-            add(
-                    RaceStep.Stage.FOUND,
-                    System.currentTimeMillis(),
-                    (isLost ? "ZooKeeper is back; " : "")
-                            + found.map(Holder::text).orElse("there is no controller"));
-            isLost = false;
+            state = found.<State>map(Held::new).orElseGet(Absent::new);
+            String text = found.map(Holder::text).orElse("there is no controller");
+            addNow(RaceStep.Stage.FOUND, isConnectionLost ? "ZooKeeper is back; " + text : text);
+            isConnectionLost = false;
         });
     }
 
@@ -87,12 +98,9 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
 
     @Override
     public void suspended() {
-        if (!isLost) {
-            isLost = true;
-            add(
-                    RaceStep.Stage.ZOOKEEPER_LOST,
-                    System.currentTimeMillis(),
-                    "the connection to ZooKeeper is lost; reconnecting");
+        if (!isConnectionLost) {
+            isConnectionLost = true;
+            addNow(RaceStep.Stage.ZOOKEEPER_LOST, "the connection to ZooKeeper is lost; reconnecting");
         }
     }
 
@@ -102,17 +110,12 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
         confirmation.close();
     }
 
-    /** A race can be over before a read returns, so the times are those of the notifications. */
+    /** An election can be over before a read returns, so its steps get the times of ZooKeeper's notifications. */
     private void notified(WatchedEvent event) {
         long nowMs = System.currentTimeMillis();
         if (event.getType() != Watcher.Event.EventType.None) {
             session.thread().execute(() -> {
-                // A transaction that replaces the znode causes two notifications, and leaves no gap.
-                isReplaced = event.getZxid() != WatchedEvent.NO_ZXID && event.getZxid() == notifiedZxid;
-                if (!isReplaced) {
-                    notifiedMs = nowMs;
-                }
-                notifiedZxid = event.getZxid();
+                lastChange = lastChange.notified(event.getZxid(), nowMs);
                 if (event.getType() == Watcher.Event.EventType.NodeDeleted) {
                     changed(Optional.empty());
                 }
@@ -128,44 +131,40 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
                     try {
                         receiver.accept(Holder.of(znodes));
                     } catch (CommandFailure e) {
-                        add(RaceStep.Stage.UNREADABLE, System.currentTimeMillis(), e.getMessage());
+                        addNow(RaceStep.Stage.UNREADABLE, e.getMessage());
                     }
                 },
                 this::failed);
     }
 
-    /** A call that lost its connection is repeated on the reconnect. */
+    /**
+     * Reports a refused call. A call that lost its connection is not reported, since it is repeated on the reconnect.
+     */
     private void failed(ZkFailure failure) {
         if (!failure.outcomeUnknown()) {
-            add(
-                    RaceStep.Stage.UNREADABLE,
-                    System.currentTimeMillis(),
-                    "ZooKeeper refused a request: " + failure.getMessage());
+            addNow(RaceStep.Stage.UNREADABLE, "ZooKeeper refused a request: " + failure.getMessage());
         }
     }
 
     private void changed(Optional<Holder> found) {
-        if (found.equals(holder)) {
+        if (found.equals(holder())) {
             return;
         }
-        holder.ifPresent(former -> {
-            holder = Optional.empty();
-            vacancy = Optional.of(new Vacancy(former.id(), notifiedMs));
-            add(RaceStep.Stage.GONE, notifiedMs, "/controller is gone; node " + former.id() + " held it");
-        });
-        holder = found;
+        if (state instanceof Held(Holder former)) {
+            state = new Vacated(former.id(), lastChange.atMs());
+            String text = "/controller is gone; node " + former.id() + " held it";
+            add(RaceStep.Stage.GONE, lastChange.atMs(), Optional.empty(), text);
+        }
         found.ifPresent(this::elected);
     }
 
     private void elected(Holder winner) {
-        RaceStep elected = add(
-                RaceStep.Stage.ELECTED,
-                notifiedMs,
-                "node " + winner.id() + " has won the election, with epoch " + winner.epoch()
-                        + (isReplaced ? "; it replaced the znode in one transaction" : ""));
-        Optional<Integer> former = vacancy.map(Vacancy::formerId);
-        vacancy = Optional.empty();
-        BooleanSupplier isCurrent = () -> holder.equals(elected.holder());
+        String text = "node " + winner.id() + " has won the election, with epoch " + winner.epoch()
+                + (lastChange.isReplacement() ? "; it replaced the znode in one transaction" : "");
+        RaceStep elected = add(RaceStep.Stage.ELECTED, lastChange.atMs(), Optional.of(winner), text);
+        Optional<Integer> former = vacancy().map(Vacated::formerId);
+        state = new Held(winner);
+        BooleanSupplier isCurrent = () -> holder().equals(elected.holder());
         var unused = Background.start(() -> confirmation.await(elected, former, isCurrent))
                 .thenAccept(step -> session.thread().execute(() -> {
                     if (isCurrent.getAsBoolean()) {
@@ -174,8 +173,20 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
                 }));
     }
 
-    private RaceStep add(RaceStep.Stage stage, long atMs, String text) {
-        RaceStep step = new RaceStep(stage, atMs, vacancy.map(open -> atMs - open.sinceMs()), holder, text);
+    private Optional<Holder> holder() {
+        return state instanceof Held(Holder holder) ? Optional.of(holder) : Optional.empty();
+    }
+
+    private Optional<Vacated> vacancy() {
+        return state instanceof Vacated vacated ? Optional.of(vacated) : Optional.empty();
+    }
+
+    private void addNow(RaceStep.Stage stage, String text) {
+        add(stage, System.currentTimeMillis(), holder(), text);
+    }
+
+    private RaceStep add(RaceStep.Stage stage, long atMs, Optional<Holder> holder, String text) {
+        RaceStep step = new RaceStep(stage, atMs, vacancy().map(open -> atMs - open.sinceMs()), holder, text);
         add(step);
         return step;
     }

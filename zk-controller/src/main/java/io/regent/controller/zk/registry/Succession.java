@@ -1,6 +1,7 @@
 package io.regent.controller.zk.registry;
 
 import io.regent.controller.core.leadership.ElectionRules;
+import io.regent.controller.zk.registry.RegistrationZnodes.Found;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.PartitionId;
@@ -12,7 +13,6 @@ import io.regent.zk.client.SessionThread;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.Znode;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,30 +57,6 @@ final class Succession {
         record Taken(String reason) implements Verdict {}
     }
 
-    /**
-     * The znodes that other processes hold under the id.
-     *
-     * @param tags see {@link RegistrationTags}
-     */
-    record Others(Optional<Znode> registration, List<Znode> tags) {
-
-        /** The registration, or if there is none, the newest tag. */
-        Optional<Znode> latest() {
-            return registration.or(() -> tags.stream().max(Comparator.comparingLong(Znode::czxid)));
-        }
-
-        /**
-         * Returns the znode that holds the locks of the process behind {@code created}: the tag that was created with
-         * it, or else that znode itself.
-         */
-        Znode withLocks(Znode created) {
-            return tags.stream()
-                    .filter(tag -> tag.czxid() == created.czxid())
-                    .findFirst()
-                    .orElse(created);
-        }
-    }
-
     private enum Awaited {
         NOTHING,
         SESSION_OF_DEAD_PROCESS,
@@ -110,8 +86,11 @@ final class Succession {
         this.sessionExpiryMs = sessionExpiryMs;
     }
 
-    /** @param ownEpoch the last epoch of this process; -1 if it has never been registered */
-    CompletableFuture<Verdict> decide(ZkHandle handle, BrokerRegistration self, long ownEpoch, Others others) {
+    /**
+     * @param ownEpoch the last epoch of this process; -1 if it has never been registered
+     * @param others the znodes that other processes hold under the id
+     */
+    CompletableFuture<Verdict> decide(ZkHandle handle, BrokerRegistration self, long ownEpoch, Found others) {
         boolean isStarting = ownEpoch < 0;
         Optional<Znode> latest = others.latest();
         if (latest.isEmpty()) {
@@ -183,7 +162,7 @@ final class Succession {
      * The endpoints of the other process. If ZooKeeper does not have them, they are assumed to be those of this
      * process.
      */
-    private static List<Endpoint> endpoints(BrokerRegistration self, Others others) {
+    private static List<Endpoint> endpoints(BrokerRegistration self, Found others) {
         try {
             return others.registration().isEmpty()
                     ? self.endpoints()
@@ -200,7 +179,7 @@ final class Succession {
     }
 
     /** Decides for a broker whose earlier process is dead, but still has its session. */
-    private CompletableFuture<Verdict> duringSession(ZkHandle handle, BrokerRegistration self, Others others) {
+    private CompletableFuture<Verdict> duringSession(ZkHandle handle, BrokerRegistration self, Found others) {
         Znode left = others.latest().orElseThrow();
         return NextController.read(handle, self.id()).thenCompose(next -> {
             if (!next.noticesRestart() && others.registration().isPresent()) {

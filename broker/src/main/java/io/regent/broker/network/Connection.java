@@ -10,6 +10,8 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.regent.broker.network.ConnectionState.Dispatch;
+import io.regent.broker.network.ConnectionState.Phase;
 import io.regent.broker.network.decode.FrameAssembler;
 import io.regent.broker.network.login.ListenerSecurity;
 import io.regent.broker.network.login.Login;
@@ -20,10 +22,9 @@ import io.regent.broker.network.memory.SlowTransfers;
 import io.regent.broker.network.transport.IdleTimeout;
 import io.regent.broker.network.transport.LimitedReads;
 import io.regent.broker.network.transport.ServingLoop;
+import io.regent.common.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -42,50 +43,27 @@ import org.slf4j.LoggerFactory;
 /**
  * One client connection. It decodes requests, passes them to a dispatcher, and writes the responses in request order.
  *
- * <p>The connection is in one of these states:
+ * <p>Received bytes go to the {@link Login} until it is complete, and again during a SASL re-authentication. Otherwise
+ * each complete frame becomes an {@link Exchange}, which is queued, dispatched, completed and written.
+ *
+ * <p>{@link ConnectionState} has the phases and pauses of a connection. Besides those pauses, decoding waits for room
+ * in the {@link ExchangeQueue} and for {@link RequestMemory}, reading waits while undecoded bytes remain or a login
+ * step runs, and writing waits while the channel is unwritable.
+ *
+ * <p>The connection flushes its written responses before it closes if its input has ended or was refused, or if a
+ * response cannot be serialized. It does not wait for a flush after the idle timeout, a failed write, a TLS or
+ * unexpected error, a reset by another broker, a stalled disk (see {@link Availability}), or {@link #drop}.
+ *
+ * <p>Invariants, mostly checked by assertions. A failed check closes the connection, like any unexpected error:
  *
  * <ul>
- *   <li><b>Logging in</b> (the {@link Login} is not complete). Received bytes go to the login. A successful login leads
- *       to Serving, and a failed login closes the channel. A PLAINTEXT connection without plug-ins starts in Serving.
- *   <li><b>Serving</b>. Each complete frame becomes an {@link Exchange}, which is queued, dispatched, completed and
- *       written. A SASL re-authentication leads back to Logging in, but only after all earlier responses are written.
- *   <li><b>Draining</b> ({@link #inputEnded}). The socket is no longer read. If the peer ended its output, all complete
- *       requests that it sent are still served. If a request was invalid or its handler asked for a disconnect
- *       ({@link #refused}), only the earlier requests are served. Closing follows when their responses are written.
- *   <li><b>Closing</b> ({@link #closing}). This state is final. Buffers and queued exchanges are released, and nothing
- *       more is decoded or dispatched. Requests that were already dispatched may still run, but their responses are
- *       dropped.
- * </ul>
- *
- * <p>Any state leads directly to Closing after the idle timeout, a failed write, a TLS or unexpected error, a reset by
- * another broker, or {@link #drop}. Only the end of Draining and a response that cannot be serialized wait for written
- * responses to be flushed. After {@code drop}, a client's channel without pending requests stays open for
- * {@link #HOLD_DROPPED_MS}.
- *
- * <p>While a disk has stalled, the {@link Availability} holds heartbeats back, and may lead to Closing too.
- *
- * <p>Back pressure pauses the connection without changing its state:
- *
- * <ul>
- *   <li>A {@linkplain #throttle throttle} stops reading, decoding and dispatching until all throttles have expired.
- *   <li>A full dispatcher parks the connection, which dispatches nothing and begins no new request until
- *       {@link #resume}.
- *   <li>Decoding waits while the {@link ExchangeQueue} accepts no request, or while the request waits for
- *       {@link RequestMemory}.
- *   <li>The socket is not read while undecoded bytes remain or a login step runs.
- *   <li>Responses are not serialized while the channel is unwritable.
- * </ul>
- *
- * <p>Invariants:
- *
- * <ul>
- *   <li>Handlers are called one at a time, in request order. A request is dispatched only when all earlier requests are
- *       completed, except that a Produce may follow Produce requests whose handlers have returned.
+ *   <li>A request is dispatched only when all earlier requests are completed, except that a Produce may follow Produce
+ *       requests whose handlers have returned. A dispatched request is completed at most once.
  *   <li>Only the response at the head of the queue is written.
  *   <li>Input is bounded by the queue's limits, one incomplete frame and the rest of one read, whatever the peer does.
- *   <li>The state is confined to the event loop. Other threads use only the volatile fields, or enter through
- *       {@link #onEventLoop}, {@link #handlerReturned}, {@link #resume} and {@link #drop}.
  * </ul>
+ *
+ * <p>The state is confined to the event loop. Other threads only read final and volatile fields, or submit tasks.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A write that fails closes the channel, which channelInactive sees.
 final class Connection extends ChannelInboundHandlerAdapter implements SlowTransfers.Holder, Login.Owner {
@@ -106,11 +84,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
      */
     private static final int HOLD_DROPPED_MS = 10_000;
 
-    /** How often a heartbeat that is held back checks whether the stall is over. */
+    /** How often a heartbeat that is held back checks whether the disk is still stalled. */
     private static final int HOLD_HEARTBEAT_MS = 50;
 
     /**
-     * How long a client waits for a broker that has been replaced. A request that needs no stalled disk takes far less.
+     * How long a client's request may wait once other brokers take over the partitions of a stalled disk. A request
+     * that does not need that disk takes far less time.
      */
     private static final long MAX_WAIT_WHILE_REPLACED_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -123,51 +102,27 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private final Optional<Authorizer> authorizer;
     private final FrameAssembler assembler;
     private final ExchangeQueue exchanges = new ExchangeQueue();
+    private final PeerProfile peer = new PeerProfile();
     private final IdleTimeout idleTimeout;
 
+    private ConnectionState state = ConnectionState.NEW;
     private ChannelHandlerContext context;
-    /** Null until the channel is registered. */
+    /** The event loop of the channel; null until the channel is registered. */
     private volatile ServingLoop loop;
 
     private Login login;
     private MemoryTurn memoryTurn;
-    private ResponseWriter responseWriter;
-    /** What is left of the last read; null when all of it is decoded. The socket is not read meanwhile. */
+    private ConnectionOutput output;
+    /** The undecoded rest of the last read, or null. The socket is not read until this rest is decoded. */
     private ByteBuf unread;
-    /** What {@link ReadAhead} has counted for {@link #unread}. */
+    /** The bytes that are charged to {@link ReadAhead} for {@link #unread}. */
     private int readAheadBytes;
     /** The memory pool that the request being decoded is charged to; null between requests. */
     private RequestMemory memory;
-
-    private boolean inputEnded;
-    /** Whether a request was refused, so that all later bytes are discarded. */
-    private boolean refused;
-
-    private boolean parked;
-    private boolean holdsHeartbeat;
-    private int throttles;
-    private boolean closing;
-    private String clientId = "";
-    /** How many requests the peer is known to have sent in a row without waiting for a response. */
-    private int sentAhead;
-
+    /** Whether {@link SlowTransfers} tracks this connection. Untracked connections avoid its shared lock. */
     private boolean transferCounted;
 
-    /** The requests whose responses are written, and not flushed yet. */
-    private final List<Exchange> unflushed = new ArrayList<>();
-
-    private boolean flushPending;
-
-    private volatile boolean wasQuick = true;
-
-    private volatile TrafficClass traffic = TrafficClass.CLIENTS;
-    private volatile PeerKind peerKind = PeerKind.UNKNOWN;
-    private volatile PeerActivity activity = PeerActivity.IDLE;
-    private volatile long lastCompletedNs = openedNs;
     private volatile int queuedResponses;
-    private volatile long lastReadNs = System.nanoTime();
-    private volatile boolean peerClosed;
-    private volatile long lastReadBeforeCloseNs;
 
     Connection(
             RequestDecoder decoder,
@@ -215,11 +170,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         this.context = added;
         this.loop = (ServingLoop) added.channel().eventLoop();
         this.memoryTurn = new MemoryTurn(added.executor(), () -> run(this::decodeUnread));
+        this.output = new ConnectionOutput(added, metrics, () -> loop.flushLater(() -> run(output::flush)));
     }
 
     /** How much the next read from the socket may take; see {@link LimitedReads}. */
     int maxReadBytes() {
-        if (closing || (wantsBytes() && hasMemory())) {
+        if (state.isClosing() || (wantsBytes() && hasMemory())) {
             return dispatchers.readAhead().maxReadBytes(assembler.missingBytes());
         }
         context.channel().config().setAutoRead(false);
@@ -229,33 +185,33 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
     /** The rest of an incomplete frame, if the socket can be read straight into it; otherwise null. */
     ByteBuf readTarget() {
-        return closing || decoder.hasTls() ? null : assembler.rest();
+        return state.isClosing() || decoder.hasTls() ? null : assembler.rest();
     }
 
     private boolean wantsBytes() {
-        return unread == null
-                && !inputEnded
-                && throttles == 0
-                && !exchanges.isFull()
-                && !memoryTurn.isWaiting()
-                && !login.isBusy();
+        return unread == null && state.mayRead() && !exchanges.isFull() && !memoryTurn.isWaiting() && !login.isBusy();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        if (closing || refused) {
+        if (!state.acceptsBytes()) {
             bytes.release();
             return;
         }
-        lastReadNs = System.nanoTime();
+        peer.bytesArrived();
         if (isHeartbeatThatNeedNotWait(bytes)) {
             bytes.release();
             ctx.writeAndFlush(dispatchers.heartbeat().response());
             return;
         }
-        // TLS passes on one read in several pieces.
-        unread = unread == null ? bytes : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), unread, bytes);
+        if (unread == null) {
+            unread = bytes;
+        } else {
+            // TLS passes on one read in several pieces.
+            unread = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), unread, bytes);
+            assert Invariant.holds(decoder.hasTls(), "A socket is not read while undecoded bytes remain");
+        }
         decodeUnread();
         if (assembler.trickles()) {
             throttle(TRICKLE_PAUSE_MS, TrafficLimits.UNBOUNDED);
@@ -263,8 +219,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     }
 
     /**
-     * A heartbeat takes the way of all requests whenever anything could delay or refuse it there, so that its response
-     * still shows that this broker serves requests.
+     * Whether the bytes are a heartbeat that may get the cached response. If anything could delay or refuse an ordinary
+     * request, the heartbeat is handled like one, so that its response still shows that this broker serves requests.
      */
     private boolean isHeartbeatThatNeedNotWait(ByteBuf bytes) {
         return isOfBroker()
@@ -280,7 +236,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
     /** Decodes requests as far as the limits allow; reads from the socket again once all received bytes are decoded. */
     private void decodeUnread() {
-        if (closing) {
+        if (state.isClosing()) {
             return;
         }
         try {
@@ -293,7 +249,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             LOG.info("Closing connection {}: {}", decoder.connectionId(), e.getMessage());
             refuseInput();
         }
-        if (inputEnded && unread == null) {
+        if (state.isFinishing() && unread == null) {
             discardIncompleteRequest();
         }
         countReadAhead();
@@ -303,13 +259,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         closeIfDone();
     }
 
-    /**
-     * Discards all further input. It is not enough to stop reading, since TLS still passes on the records that it has
-     * received.
-     */
     private void refuseInput() {
-        refused = true;
-        inputEnded = true;
+        state = state.advanceTo(Phase.REFUSING);
         releaseUnread();
         discardIncompleteRequest();
     }
@@ -321,7 +272,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         }
         ByteBuf frame = assembler.next(unread, !transfers.isCrowded());
         if (frame != null) {
-            receive(frame, unread);
+            receive(frame);
             memory = null;
             memoryTurn.end();
             transferEnded();
@@ -330,7 +281,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     }
 
     private boolean canTakeRequest() {
-        if (throttles > 0 || !exchanges.acceptsNext() || (parked && memory == null)) {
+        if (!state.mayDecode(memory != null) || !exchanges.acceptsNext()) {
             return false;
         }
         Optional<ApiKeys> key = assembler.apiKey(unread);
@@ -338,7 +289,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         if (!exchanges.isEmpty() && key.orElse(null) == ApiKeys.SASL_HANDSHAKE) {
             return false;
         }
-        key.ifPresent(known -> classify(known, assembler.announcedBytes()));
+        if (key.isPresent()) {
+            peer.classify(decoder.isPrivileged(), key.get(), assembler.announcedBytes());
+            memory = dispatchers.memory(peer.traffic(), key.get());
+        }
         return hasMemory();
     }
 
@@ -357,42 +311,30 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         return assembler.missingBytes() > (unread == null ? 0 : unread.readableBytes());
     }
 
-    private void receive(ByteBuf frame, ByteBuf behind) {
+    private void receive(ByteBuf frame) {
         try {
             ByteBuffer bytes = frame.nioBuffer();
             if (!login.intercepts(bytes)) {
-                add(decoder.header(bytes), frame, bytes, behind);
+                add(decoder.header(bytes), frame, bytes);
             }
         } finally {
             frame.release();
         }
     }
 
-    private void add(RequestContext request, ByteBuf frame, ByteBuffer body, ByteBuf behind) {
+    private void add(RequestContext request, ByteBuf frame, ByteBuffer body) {
+        assert Invariant.holds(exchanges.acceptsNext(), "A request is decoded only when its queue has room");
         int frameBytes = frame.readableBytes();
-        clientId = request.clientId();
-        sentAhead = behind.isReadable() && request.header.apiKey() != ApiKeys.PRODUCE
-                ? Math.max(sentAhead + 1, FrameAssembler.framesIn(behind, TrafficClass.BULK_FROM_SENT_AHEAD))
-                : 0;
-        classify(request.header.apiKey(), frameBytes);
-        if (peerKind == PeerKind.UNKNOWN || (isOfBroker() && peerKind != PeerKind.NODE)) {
-            peerKind = PeerKind.of(decoder.isPrivileged(), request.header.apiKey(), clientId);
-        }
+        peer.requestArrived(request, frameBytes, unread);
+        memory = dispatchers.memory(peer.traffic(), request.header.apiKey());
         if (isOfBroker()) {
             login.brokerRecognized();
         }
-        exchanges.add(new Exchange(this, dispatchers.of(traffic), memory, request, frame.retain(), body));
-        activity = exchanges.activity();
+        exchanges.add(new Exchange(this, dispatchers.of(peer.traffic()), memory, request, frame.retain(), body));
+        peer.setActivity(exchanges.activity());
         memory.hold(frameBytes);
         // Restart the idle timer, because the request may have been read long ago and may get no response.
         idleTimeout.resetReadTimeout();
-    }
-
-    /** An unfinished frame is assumed to have the client id of the previous request. */
-    private void classify(ApiKeys key, int frameBytes) {
-        traffic = TrafficClass.of(
-                key, TrafficClass.isFromBroker(decoder.isPrivileged(), key, clientId), frameBytes, sentAhead);
-        memory = dispatchers.memory(traffic, key);
     }
 
     private void countReadAhead() {
@@ -409,7 +351,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         if (exchanges.completedHead() != null) {
             bytes += exchanges.completedBytes();
         }
-        if (bytes < SlowTransfers.COUNTED_FROM_BYTES || closing) {
+        if (bytes < SlowTransfers.COUNTED_FROM_BYTES || state.isClosing()) {
             transferEnded();
         } else {
             transferCounted = true;
@@ -426,31 +368,29 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
     /** Hands the next request that may run to the dispatcher; returns whether it was queued there. */
     private boolean dispatchNext() {
-        if (parked || holdsHeartbeat || closing || throttles > 0) {
-            return false;
-        }
-        Exchange next = exchanges.nextToHandle();
+        Exchange next = state.mayDispatch() ? exchanges.nextToHandle() : null;
         if (next == null) {
             return false;
         }
+        assert Invariant.holds(exchanges.isInTurn(next), "The requests of a connection are handled in order");
         Availability availability = dispatchers.availability();
         if (availability != Availability.FULL && divertDuringStall(next, availability)) {
             return false;
         }
-        parked = !next.dispatcher().submit(next);
-        if (parked) {
+        if (!next.dispatcher().submit(next)) {
+            state = state.beginWait(Dispatch.PARKED);
             return false;
         }
         next.markDispatched();
         return true;
     }
 
-    /** Returns false if the request is dispatched as usual. */
+    /** Holds back, handles or refuses a request while a disk has stalled. Returns false to dispatch it as usual. */
     private boolean divertDuringStall(Exchange next, Availability availability) {
         if (next.isHeartbeat()) {
             holdHeartbeat();
         } else if (next.apiKey() == ApiKeys.API_VERSIONS) {
-            // A health check learns of the stall from this response.
+            // This response reports the stall to health checks, so it must not wait for a blocked handler thread.
             next.markDispatched();
             next.dispatcher().handleOnLoop(next);
         } else if (availability.refuses(next.apiKey()) && !isOfBroker()) {
@@ -461,20 +401,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         return true;
     }
 
-    /**
-     * A peer that gets no response replaces its connection regularly, so a connection that it has closed must not stay.
-     */
     private void holdHeartbeat() {
-        if (inputEnded) {
+        if (state.isFinishing()) {
+            // A peer that gets no response reconnects regularly, so the connections that it has closed would pile up.
             close();
         } else {
-            holdsHeartbeat = true;
-            context.executor().schedule(() -> run(this::heartbeatHeld), HOLD_HEARTBEAT_MS, TimeUnit.MILLISECONDS);
+            state = state.beginWait(Dispatch.HOLDING_HEARTBEAT);
+            schedule(this::retryHeartbeat, HOLD_HEARTBEAT_MS);
         }
     }
 
-    private void heartbeatHeld() {
-        holdsHeartbeat = false;
+    private void retryHeartbeat() {
+        state = state.endWait(Dispatch.HOLDING_HEARTBEAT);
         decodeUnread();
     }
 
@@ -488,7 +426,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
                 boolean waits = oldest == null
                         ? memoryTurn.isWaiting()
                         : !oldest.isHeartbeat() && oldest.ageNs() >= MAX_WAIT_WHILE_REPLACED_NS;
-                if (waits && !closing && !isOfBroker()) {
+                if (waits && !state.isClosing() && !isOfBroker()) {
                     abandon();
                 }
             });
@@ -501,45 +439,36 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     }
 
     /**
-     * Called when the dispatcher has room again. Deferred, since the call may come from within {@code submit}.
+     * Called when the dispatcher has room again. The work is queued on the event loop, since the call may come from
+     * within {@link RequestDispatcher#submit}.
      *
      * @return false if the connection's thread has ended, so that another connection must get the room
      */
     boolean resume(RequestDispatcher dispatcher) {
         return laterOnEventLoop(() -> {
-            parked = false;
-            if (!dispatchNext() && !parked) {
+            // The transition has its own guard, so that the room goes to another connection if it fails.
+            run(() -> state = state.endWait(Dispatch.PARKED));
+            if (!dispatchNext() && state.dispatch() != Dispatch.PARKED) {
                 dispatcher.resumeOne();
             }
             decodeUnread();
         });
     }
 
-    /** False when the peer may have given up its requests, and sent them again elsewhere. Any thread may call it. */
+    /** Returns false if the peer may have sent its requests again elsewhere. Any thread may call it. */
     boolean isConnected() {
-        return context.channel().isActive()
-                && !(peerClosed && PeerState.hasGivenUp(isOfBroker(), System.nanoTime() - lastReadBeforeCloseNs));
+        return context.channel().isActive() && !peer.hasGivenUp();
     }
 
     ServingLoop loop() {
         return loop;
     }
 
-    /**
-     * Whether this connection's last request was handled quickly, and did not wait for a disk. Any thread may call it.
-     */
-    boolean wasQuick() {
-        return wasQuick;
+    PeerProfile peer() {
+        return peer;
     }
 
-    /** Records whether the last request was handled quickly. Any thread may call this. */
-    void handled(boolean quickly) {
-        if (wasQuick != quickly) {
-            wasQuick = quickly;
-        }
-    }
-
-    /** Responses that are ready and not written yet. Any thread may call it. */
+    /** The number of responses that are ready and not written yet. Any thread may call it. */
     int queuedResponses() {
         return queuedResponses;
     }
@@ -563,60 +492,36 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
     @Override
     public boolean isOfBroker() {
-        return traffic == TrafficClass.BROKERS;
-    }
-
-    /** Any thread may call this. */
-    PeerKind peerKind() {
-        return peerKind;
-    }
-
-    /** Any thread may call this. */
-    PeerActivity activity() {
-        PeerActivity current = activity;
-        return peerClosed && current != PeerActivity.IDLE ? PeerActivity.LEFT : current;
-    }
-
-    /** When bytes last arrived or a request was last completed, whichever is later. Any thread may call this. */
-    long lastActiveNs() {
-        return lastCompletedNs - lastReadNs > 0 ? lastCompletedNs : lastReadNs;
-    }
-
-    /** When bytes last arrived, on {@link System#nanoTime()}. Any thread may call this. */
-    long lastReadNs() {
-        return lastReadNs;
+        return peer.traffic() == TrafficClass.BROKERS;
     }
 
     /**
-     * Reads and handles no further request for this long; responses still go out. On the event loop only.
+     * Stops reading and handling requests for this long, but still sends responses. Must be called on the event loop.
      *
-     * @param boundMs see {@link TrafficLimits#throttleBoundMs}
+     * @param boundMs supplies an upper bound for the remaining time, which falls when the quota is raised
      */
     void throttle(int throttleMs, IntSupplier boundMs) {
-        if (throttleMs > 0 && !closing) {
-            throttles++;
+        assert Invariant.holds(loop.inEventLoop(), "Only its event loop throttles a connection");
+        if (throttleMs > 0 && !state.isClosing()) {
+            state = state.beginThrottle();
             context.channel().config().setAutoRead(false);
             int stepMs = Math.min(throttleMs, THROTTLE_STEP_MS);
-            context.executor()
-                    .schedule(
-                            () -> run(() -> throttleStepEnded(throttleMs - stepMs, boundMs)),
-                            stepMs,
-                            TimeUnit.MILLISECONDS);
+            schedule(() -> throttleStepEnded(throttleMs - stepMs, boundMs), stepMs);
         }
     }
 
     private void throttleStepEnded(int remainingMs, IntSupplier boundMs) {
         throttle(Math.min(remainingMs, boundMs.getAsInt()), boundMs);
-        throttles--;
-        if (throttles == 0) {
+        state = state.endThrottle();
+        if (state.throttles() == 0) {
             decodeUnread();
         }
     }
 
-    /** The handler has returned; the response may still be to come. */
+    /** Called on any thread when the handler of a request has returned. The request may be completed later. */
     void handlerReturned(Exchange exchange) {
         onEventLoop(() -> {
-            if (!closing) {
+            if (!state.isClosing()) {
                 exchanges.handlerReturned(exchange);
                 dispatchNext();
             }
@@ -625,9 +530,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
 
     /** Marks a request as completed and writes the responses that are ready. Must be called on the event loop. */
     void completed(Exchange exchange) {
+        assert Invariant.holds(loop.inEventLoop(), "Only its connection's event loop completes a request");
+        if (exchange.isCompleted()) {
+            throw Invariant.violated("A request is completed at most once");
+        }
         exchange.markCompleted();
-        lastCompletedNs = System.nanoTime();
-        if (!closing) {
+        peer.requestCompleted();
+        if (!state.isClosing()) {
             if (exchange.disconnectReason() != null) {
                 refuseInput();
             }
@@ -641,7 +550,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
      * again.
      */
     private void writeResponses() {
-
         boolean wasFull = !exchanges.acceptsNext();
         try {
             Exchange head = exchanges.completedHead();
@@ -652,24 +560,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
                     closeAfterFlush();
                     return;
                 }
-                flushLater();
-                if (head.response() != null && !writeChunkOf(head)) {
-                    continue;
+                if (output.writeChunkOf(head)) {
+                    exchanges.removeWritten(head);
+                    transferEnded();
+                    head = exchanges.completedHead();
                 }
-                metrics.completed(head);
-                unflushed.add(head);
-                exchanges.removeHead();
-                transferEnded();
-                head = exchanges.completedHead();
             }
-
         } catch (Throwable e) {
-            // Catches Errors too: otherwise the connection would hang forever.
+            // Errors are caught too, or the connection would hang forever.
             EncodedResponse.logFailure(decoder.connectionId(), e);
             closeAfterFlush();
             return;
         }
-        activity = exchanges.activity();
+        peer.setActivity(exchanges.activity());
         queuedResponses = exchanges.completed();
         countTransfer();
         if ((wasFull && exchanges.acceptsNext()) || (unread != null && exchanges.isEmpty())) {
@@ -678,42 +581,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         closeIfDone();
     }
 
-    /** The responses of one turn of the loop leave in one write. */
-    private void flushLater() {
-        if (!flushPending) {
-            flushPending = true;
-            loop.flushLater(() -> run(this::flush));
-        }
-    }
-
-    private void flush() {
-        flushPending = false;
-        context.flush();
-        // Update the metrics after the flush, so that the peer does not wait for them.
-        unflushed.forEach(metrics::sent);
-        unflushed.clear();
-    }
-
-    /** Writes the next chunk of a response. Returns true once the whole response is written. */
-    private boolean writeChunkOf(Exchange head) throws IOException {
-        if (responseWriter == null) {
-            head.sendingStarted();
-            responseWriter = new ResponseWriter(head.response().send(), context, head.executor());
-        }
-        responseWriter.writeChunk();
-        if (!responseWriter.isCompleted()) {
-            return false;
-        }
-        responseWriter = null;
-        return true;
-    }
-
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         // Defer the writing, because Netty fires this event from within its own write loop.
         if (ctx.channel().isWritable()) {
             laterOnEventLoop(() -> {
-                if (!closing) {
+                if (!state.isClosing()) {
                     writeResponses();
                 }
             });
@@ -726,9 +599,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             LOG.debug("Closing connection {}: idle for connections.max.idle.ms", decoder.connectionId());
             close();
         } else if (event instanceof ChannelInputShutdownEvent) {
-            inputEnded = true;
+            state = state.advanceTo(Phase.DRAINING);
             peerIs(PeerState.CLOSED);
-            if (closing) {
+            if (state.isClosing()) {
                 closeAfterFlush();
             } else {
                 run(this::decodeUnread);
@@ -737,14 +610,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         ctx.fireUserEventTriggered(event);
     }
 
-    private void peerIs(PeerState state) {
-        if (state != PeerState.OPEN && !peerClosed) {
-            lastReadBeforeCloseNs = lastReadNs;
-            peerClosed = true;
-        }
+    private void peerIs(PeerState socket) {
+        peer.observed(socket);
         // The controller resets a connection to withdraw its request, which must not be handled after newer ones.
-        if (state == PeerState.RESET && isOfBroker()) {
-            releaseBuffers();
+        if (socket == PeerState.RESET && isOfBroker()) {
+            beginClosing();
             laterOnEventLoop(this::close);
         }
     }
@@ -762,7 +632,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             // A read has failed, and Netty reports the end of the input next.
             peerIs(PeerState.RESET);
         } else if (cause instanceof DecoderException && cause.getCause() instanceof SSLException) {
-            // The login reports a failed handshake.
+            // The debug level is enough, because the login logs failed handshakes itself.
             LOG.debug("Closing connection {}: TLS has failed", decoder.connectionId());
             close();
         } else {
@@ -778,33 +648,33 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     @Override
     public void drop(String reason) {
         laterOnEventLoop(() -> {
-            if (!closing) {
+            if (!state.isClosing()) {
                 LOG.warn("Closing connection {}: {}", decoder.connectionId(), reason);
                 // A connection with pending requests is closed at once, because only closing the channel frees its
                 // queued responses.
                 int holdMs = exchanges.isEmpty() && !isOfBroker() ? HOLD_DROPPED_MS : 0;
-                releaseBuffers();
+                beginClosing();
                 context.channel().config().setAutoRead(false);
-                context.executor().schedule(this::close, holdMs, TimeUnit.MILLISECONDS);
+                schedule(this::close, holdMs);
             }
         });
     }
 
     private void closeIfDone() {
-        if (inputEnded && !closing && unread == null && exchanges.isEmpty() && !login.isBusy()) {
+        if (state.isFinishing() && unread == null && exchanges.isEmpty() && !login.isBusy()) {
             closeAfterFlush();
         }
     }
 
     /** Closes the connection once earlier responses are sent. */
     private void closeAfterFlush() {
-        releaseBuffers();
+        beginClosing();
         context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
     private void close() {
-        releaseBuffers();
-        // TLS would wait to send its last message to a peer that does not read, and then log a warning of its own.
+        beginClosing();
+        // If the peer does not read, bypass the TLS handler: it would wait to send close_notify, and log a warning.
         ChannelHandlerContext belowTls = context.pipeline().context(idleTimeout);
         if (belowTls != null && !context.channel().isWritable()) {
             belowTls.close();
@@ -813,15 +683,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         }
     }
 
-    private void releaseBuffers() {
-        closing = true;
+    private void beginClosing() {
+        state = state.advanceTo(Phase.CLOSING);
         transferEnded();
         releaseUnread();
         countReadAhead();
         discardIncompleteRequest();
         exchanges.clear();
-        activity = PeerActivity.IDLE;
-        responseWriter = null;
+        peer.setActivity(PeerActivity.IDLE);
+        output.discardIncompleteResponse();
     }
 
     private void releaseUnread() {
@@ -847,13 +717,17 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         }
     }
 
-    /** Closes the connection after an unexpected error: its client reconnects instead of waiting forever. */
+    /** Runs the task, and closes the connection if it fails, so that the client reconnects instead of waiting. */
     private void run(Runnable task) {
         try {
             task.run();
         } catch (Throwable unexpected) {
             closeAfterError(unexpected);
         }
+    }
+
+    private void schedule(Runnable task, int delayMs) {
+        context.executor().schedule(() -> run(task), delayMs, TimeUnit.MILLISECONDS);
     }
 
     /** Queues a task on the event loop. Returns false if the loop has ended. */

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import io.regent.common.Invariant;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -84,7 +85,8 @@ final class ExchangeQueue {
                 .sum();
     }
 
-    void removeHead() {
+    void removeWritten(Exchange written) {
+        assert Invariant.holds(written.equals(completedHead()), "Responses are written in request order");
         bytes -= exchanges.removeFirst().frameBytes();
     }
 
@@ -118,5 +120,15 @@ final class ExchangeQueue {
             pendingBefore |= !exchange.isCompleted();
         }
         return null;
+    }
+
+    /** Whether all earlier requests allow this one to be handled. Assertions check {@link #nextToHandle} with it. */
+    boolean isInTurn(Exchange next) {
+        return exchanges.stream()
+                .takeWhile(earlier -> !earlier.equals(next))
+                .filter(earlier -> !earlier.isCompleted())
+                .allMatch(pending -> pending.hasHandlerReturned()
+                        && pending.apiKey() == ApiKeys.PRODUCE
+                        && next.apiKey() == ApiKeys.PRODUCE);
     }
 }

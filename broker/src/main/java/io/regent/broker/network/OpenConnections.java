@@ -75,7 +75,7 @@ final class OpenConnections {
         List<Candidate> candidates = new ArrayList<>();
         open.forEach((channel, one) -> {
             if (!exempt.contains(one.listener()) && !one.connection().isOfBroker()) {
-                candidates.add(new Candidate(channel, one.connection().lastReadNs()));
+                candidates.add(new Candidate(channel, one.connection().peer().lastReadNs()));
             }
         });
         candidates.stream()

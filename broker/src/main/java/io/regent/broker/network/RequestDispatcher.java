@@ -89,7 +89,7 @@ final class RequestDispatcher {
         return handler.isQuick(key)
                 && exchange.frameBytes() <= (key == ApiKeys.PRODUCE ? MAX_QUICK_PRODUCE_BYTES : MAX_QUICK_BYTES)
                 && traffic != TrafficClass.BULK
-                && exchange.connection().wasQuick()
+                && exchange.connection().peer().wasQuick()
                 && exchange.connection().loop().takesJobs();
     }
 
@@ -146,7 +146,7 @@ final class RequestDispatcher {
                 var unused = threads.execute(() -> runMeasured(work), true);
             }
         };
-        if (!connection.wasQuick()
+        if (!connection.peer().wasQuick()
                 || !connection.laterOnEventLoop(() -> connection.loop().add(job))) {
             job.runElsewhere();
         }
@@ -197,7 +197,7 @@ final class RequestDispatcher {
         } finally {
             long tookNs = exchange.handlingEnded();
             busy.end(startNs + tookNs);
-            exchange.connection().handled(!Blocking.takeAnnouncement() && tookNs <= MAX_QUICK_NS);
+            exchange.connection().peer().handled(!Blocking.takeAnnouncement() && tookNs <= MAX_QUICK_NS);
             Optional<Exchange.Continuation> continuation = exchange.takeContinuation();
             if (continuation.isPresent()) {
                 continueLater(exchange, continuation.get());

@@ -376,9 +376,9 @@ public final class RequestServer implements AutoCloseable {
         var counted = new ConnectionShedder.Peer(
                 peer,
                 connection.openedNs(),
-                connection::peerKind,
-                connection::activity,
-                connection::lastActiveNs,
+                connection.peer()::kind,
+                connection.peer()::activity,
+                connection.peer()::lastActiveNs,
                 channel.eventLoop(),
                 () -> {
                     // A response of this turn of the event loop may not be flushed yet.

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.network.transport.SocketTransport;
+import io.regent.testing.Violates;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -206,6 +208,32 @@ class RequestOrderTest {
             for (TestClient client : clients.values()) {
                 client.close();
             }
+        }
+    }
+
+    @Test
+    @Violates("completed at most once")
+    void aViolatedInvariantClosesOnlyItsConnection() throws Exception {
+        List<Request> handled = new CopyOnWriteArrayList<>();
+        RequestHandler handler = request -> {
+            handled.add(request);
+            request.reply(noGroups());
+        };
+        try (TestServer server =
+                        new TestServer(SocketTransport.preferred(), handler, Map.of("num.network.threads", "1"));
+                TestClient broken = server.connect();
+                TestClient neighbor = server.connect()) {
+            broken.call(listGroups(), 1);
+            neighbor.call(listGroups(), 1);
+
+            // A request refuses a second response itself, so the test imitates a bug behind that guard.
+            Request first = handled.getFirst();
+            Field responder = Request.class.getDeclaredField("responder");
+            responder.setAccessible(true);
+            ((Request.Responder) responder.get(first)).replyNothing(first);
+
+            assertThat(broken.isClosedByServer()).isTrue();
+            assertThat(neighbor.call(listGroups(), 2)).isInstanceOf(ListGroupsResponse.class);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.broker.network.transport;
 
+import io.regent.common.Invariant;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -22,8 +23,9 @@ final class LoopOwnership {
     /** Confined to the loop's thread. */
     private long jobCount;
 
-    /** Called once by the loop's thread. */
-    void start() {
+    /** Makes the calling thread the owner. The loop's thread calls this before its first turn. */
+    void acquire() {
+        assert Invariant.holds(owner == null, "At most one thread owns a loop");
         owner = Thread.currentThread();
     }
 
@@ -48,7 +50,7 @@ final class LoopOwnership {
             wakeStandIn.run();
             givenBack.acquireUninterruptibly();
         }
-        owner = Thread.currentThread();
+        acquire();
     }
 
     /** Assigns the loop to the stand-in, if the state that the caller has seen is a job that still runs. Any thread. */
@@ -58,7 +60,7 @@ final class LoopOwnership {
 
     /** Called by the stand-in in the state {@link #HANDED_OVER}. It runs turns until the job has ended. */
     void standIn(Runnable turn) {
-        owner = Thread.currentThread();
+        acquire();
         while (!wantedBack) {
             turn.run();
         }

@@ -7,6 +7,7 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import io.regent.common.Blocking;
 import io.regent.common.BusyTime;
 import io.regent.common.EssentialThreads;
+import io.regent.common.Invariant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -53,8 +54,8 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
     static final long WATCH_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
-     * A job that has waited this long shows that one thread is not enough. It also bounds the time between two reads of
-     * the sockets.
+     * How long a job may wait before it goes to another thread, since one thread is evidently not enough. This limit
+     * also bounds the time between two reads of the sockets.
      */
     static final long MAX_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -149,6 +150,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
      * Queues a job, or passes it to another thread if the loop takes no jobs now. Only the loop's owner may call this.
      */
     public void add(Job job) {
+        assert Invariant.holds(inEventLoop(), "Only the owner of a loop queues its jobs");
         if (takesJobs()) {
             jobs.add(new Queued(job, System.nanoTime()));
         } else {
@@ -158,6 +160,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
 
     /** Runs the flush at the end of the turn, before the loop waits. On the loop only. */
     public void flushLater(Runnable flush) {
+        assert Invariant.holds(inEventLoop(), "Only the owner of a loop queues its flushes");
         flushes.add(flush);
     }
 
@@ -171,7 +174,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
         thread = Thread.currentThread();
         ((LoopThread) thread).loop = this;
         BusyTime work = ((LoopThread) thread).work;
-        ownership.start();
+        ownership.acquire();
         ioHandler().initialize();
         standIn.start();
         var unused = terminationFuture().addListener(ended -> LockSupport.unpark(standIn));
@@ -192,7 +195,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
         runAllTasks(MAX_WAIT_NS);
         long startNs = System.nanoTime();
         long flushedNs = startNs;
-        // After the time is up, only jobs that go elsewhere are taken.
+        // Once the turn has used up its time, it runs no more jobs, but still passes jobs on to other threads.
         for (long nowNs = startNs;
                 !jobs.isEmpty() && (nowNs - startNs < MAX_WAIT_NS || !runsHere(jobs.peek(), nowNs));
                 nowNs = System.nanoTime()) {
@@ -221,13 +224,16 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
     }
 
     private void flush() {
+        assert Invariant.holds(inEventLoop(), "Only the owner of a loop flushes its connections");
         for (Runnable next = flushes.poll(); next != null; next = flushes.poll()) {
             safeExecute(next);
         }
     }
 
     private void runWithoutLoop(Job job) {
+        assert Invariant.holds(Thread.currentThread().equals(thread), "The stand-in of a loop runs no jobs");
         ownership.beginJob();
+        assert Invariant.holds(!inEventLoop(), "A job never owns its loop");
         if (standInSleeps) {
             standInSleeps = false;
             LockSupport.unpark(standIn);

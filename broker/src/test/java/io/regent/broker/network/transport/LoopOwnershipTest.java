@@ -38,7 +38,7 @@ class LoopOwnershipTest {
         private volatile boolean violated;
 
         void run(boolean announced) {
-            ownership.start();
+            ownership.acquire();
             Thread standIn = new Thread(this::watch);
             ownership.beginJob();
             if (announced) {

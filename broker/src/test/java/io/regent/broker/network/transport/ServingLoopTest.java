@@ -1,10 +1,13 @@
 package io.regent.broker.network.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.regent.common.Blocking;
+import io.regent.common.Invariant;
+import io.regent.testing.Violates;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -139,5 +142,14 @@ class ServingLoopTest {
 
         await().atMost(TIMEOUT).until(() -> tasks.get() == rounds);
         assertThat(overlaps).hasValue(0);
+    }
+
+    @Test
+    @Violates({"queues its jobs", "queues its flushes"})
+    void anotherThreadCannotQueueJobsOrFlushesAndTheLoopContinues() throws Exception {
+        assertThatThrownBy(() -> loop.add(job("foreign", () -> {}))).isInstanceOf(Invariant.Violation.class);
+        assertThatThrownBy(() -> loop.flushLater(() -> {})).isInstanceOf(Invariant.Violation.class);
+
+        assertThat(ownerName()).startsWith("loop");
     }
 }

@@ -69,7 +69,7 @@ record Setup(
         Volumes volumes = new Volumes(draft);
         List<Path> logDirs = volumes.choose(hasMountedFile);
         Optional<OwnZooKeeper.Place> zooKeeper = logDirs.stream().findFirst().flatMap(dir -> ownZooKeeper(draft, dir));
-        List<CreatableTopic> topics = FirstTopics.of(draft);
+        List<CreatableTopic> topics = CreateTopicsVariable.of(draft);
         boolean isAlone =
                 zooKeeper.isPresent() && draft.variable(ZOOKEEPER_PORT).isEmpty();
         boolean isOnlyLocal = !hasMountedFile && InternalTopics.isOnlyLocal(draft);

@@ -114,9 +114,9 @@ public final class MetadataRecords {
         return result;
     }
 
-    /** See {@link MinIsr}. */
+    /** See {@link MinIsrConversion}. */
     public void unifyMinIsr(BrokerProperties old) {
-        MinIsr.unify(records, old, report);
+        MinIsrConversion.unify(records, old, report);
     }
 
     public Snapshot snapshot() {

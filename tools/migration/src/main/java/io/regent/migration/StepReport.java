@@ -4,7 +4,7 @@ import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.TreeMultimap;
-import io.regent.admin.check.Report;
+import io.regent.admin.check.CheckReport;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.TextTable;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ public final class StepReport {
 
     /** Returns the exit code. */
     public int print(Output output, String summary) {
-        Report findings = new Report(problems.keySet().stream()
+        CheckReport findings = new CheckReport(problems.keySet().stream()
                 .map(problem -> problem.about(problems.get(problem)))
                 .toList());
         List<Change> sorted = changes.stream()

@@ -179,7 +179,8 @@ public final class Verification {
         compareLines(
                 expected.keySet().stream(),
                 actual.stream()
-                        .filter(setting -> !MinIsr.isDefault(setting) || expected.containsKey(describe(setting)))
+                        .filter(setting ->
+                                !MinIsrConversion.isDefault(setting) || expected.containsKey(describe(setting)))
                         .map(Verification::describe));
         for (ConfigRecord setting : actual) {
             String before = expected.get(describe(setting));

@@ -45,18 +45,18 @@ public final class BrokerReachability {
         this.surveys = surveys;
     }
 
-    private PeerWatch.ConnectionState connectionState(BrokerRegistration broker, Step step) {
+    private PeerWatch.ConnectionState connectionState(BrokerRegistration broker, ElectionStep step) {
         return broker.id() == nodeId
                 ? PeerWatch.ConnectionState.CONNECTED
                 : step.connections().states().get(broker.id());
     }
 
     /** Whether the broker cannot be connected to, or does not respond. */
-    boolean misses(BrokerRegistration broker, Step step) {
+    boolean misses(BrokerRegistration broker, ElectionStep step) {
         return connectionState(broker, step) == PeerWatch.ConnectionState.FAILED;
     }
 
-    private long missed(Step step) {
+    private long missed(ElectionStep step) {
         return peers.registered().stream()
                 .filter(broker -> misses(broker, step) && !peers.hasFailedToObject(broker.id()))
                 .filter(broker -> surveys.last(broker)
@@ -66,7 +66,7 @@ public final class BrokerReachability {
     }
 
     /** Whether at least half of the brokers respond. Needed to take over from another controller. */
-    boolean reachesHalf(Step step) {
+    boolean reachesHalf(ElectionStep step) {
         long connected = peers.registered().stream()
                 .filter(broker -> connectionState(broker, step) == PeerWatch.ConnectionState.CONNECTED)
                 .count();
@@ -77,21 +77,21 @@ public final class BrokerReachability {
      * Whether more than half of the brokers cannot be connected to, or do not respond. False while the attempts are in
      * progress.
      */
-    boolean missesMost(Step step) {
+    boolean missesMost(ElectionStep step) {
         return 2 * missed(step) > peers.registered().size();
     }
 
     /**
      * Checks the connections; true if the controller should resign. True only once until more brokers can be reached.
      */
-    boolean shouldResign(Step step) {
+    boolean shouldResign(ElectionStep step) {
         return resignation.isDue(missesMost(step));
     }
 
     /**
      * Describes the problem for the operator, with the listener names, since a wrong one is the most frequent cause.
      */
-    String describe(Step step) {
+    String describe(ElectionStep step) {
         List<BrokerRegistration> registered = peers.registered();
         Set<String> listeners = registered.stream()
                 .flatMap(broker -> broker.endpoints().stream())

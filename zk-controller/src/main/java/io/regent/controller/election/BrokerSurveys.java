@@ -39,7 +39,7 @@ public final class BrokerSurveys {
      *
      * @return whether a registration is new
      */
-    boolean cover(Collection<BrokerRegistration> brokers, Step step) {
+    boolean cover(Collection<BrokerRegistration> brokers, ElectionStep step) {
         entries.keySet().retainAll(Set.copyOf(brokers));
         List<BrokerRegistration> added =
                 brokers.stream().filter(broker -> !entries.containsKey(broker)).toList();
@@ -50,13 +50,13 @@ public final class BrokerSurveys {
         return !added.isEmpty();
     }
 
-    void survey(BrokerRegistration broker, Step step) {
+    void survey(BrokerRegistration broker, ElectionStep step) {
         if (entries.containsKey(broker)) {
             step.add(new ElectionEffect.Survey(broker));
         }
     }
 
-    void surveyed(BrokerSurvey result, Step step) {
+    void surveyed(BrokerSurvey result, ElectionStep step) {
         Entry entry = entries.get(result.broker());
         if (entry == null) {
             return;
@@ -70,7 +70,7 @@ public final class BrokerSurveys {
     }
 
     /** Surveys the broker again after its back-off, unless that is under way. */
-    void repeat(BrokerRegistration broker, Step step) {
+    void repeat(BrokerRegistration broker, ElectionStep step) {
         Entry entry = entries.get(broker);
         if (entry != null && !entry.pending) {
             entry.pending = true;

@@ -111,7 +111,7 @@ public final class Candidate {
     }
 
     /** Races now, or after others if this node cannot serve the brokers, or never if it lacks the controller role. */
-    void run(Step step) {
+    void run(ElectionStep step) {
         if (settings.candidacy() == Candidacy.NEVER) {
             role.enter(new Role.Following());
             return;
@@ -137,18 +137,18 @@ public final class Candidate {
                 .map(broker -> "a command moves the controller to broker " + broker.id());
     }
 
-    void runAfterOthers(String reason, Step step) {
+    void runAfterOthers(String reason, ElectionStep step) {
         timeline.yieldsToOthers(reason);
         role.enter(new Role.Waiting(peers.cuts().reasonToYield().isPresent()));
         step.after(BrokerReachability.HEAD_START_MS, role.whileItLasts(Timer.HEAD_START));
     }
 
-    void runAfterBackoff(Step step) {
+    void runAfterBackoff(ElectionStep step) {
         role.enter(new Role.Waiting(false));
         backOff(step);
     }
 
-    private void backOff(Step step) {
+    private void backOff(ElectionStep step) {
         if (step.nowMs() - lastFailureMs > BACKOFF_RESET_MS) {
             failures = 0;
         }
@@ -156,7 +156,7 @@ public final class Candidate {
         step.after(BACKOFF.backoff(failures++), role.whileItLasts(Timer.BACKOFF));
     }
 
-    void race(ElectionEffect.Race race, Step step) {
+    void race(ElectionEffect.Race race, ElectionStep step) {
         check(settings.candidacy() != Candidacy.NEVER, "a node without the controller role races");
         if (peers.isThisNodeSuspected()) {
             timeline.yieldsToOthers(REPORTED_SILENT);
@@ -168,7 +168,7 @@ public final class Candidate {
     }
 
     /** Whether this node may begin the term that it has won. Otherwise it resigns at once. */
-    boolean accepts(Term term, Step step) {
+    boolean accepts(Term term, ElectionStep step) {
         boolean isWanted = role.get() instanceof Role.Contender;
         if (isWanted && !peers.isThisNodeSuspected()) {
             unreachabilityLogged = false;
@@ -182,7 +182,7 @@ public final class Candidate {
         return false;
     }
 
-    void lost(OptionalInt winner, int knownEpoch, Step step) {
+    void lost(OptionalInt winner, int knownEpoch, ElectionStep step) {
         if (!(role.get() instanceof Role.Contender)) {
             return;
         }
@@ -208,7 +208,7 @@ public final class Candidate {
         reviewController(knownEpoch, step);
     }
 
-    void failed(String reason, Step step) {
+    void failed(String reason, ElectionStep step) {
         if (role.get() instanceof Role.Contender) {
             LOG.warn("[Controller id={}] the election failed and will be retried: {}", settings.nodeId(), reason);
             runAfterBackoff(step);
@@ -218,7 +218,7 @@ public final class Candidate {
         }
     }
 
-    void controllerObserved(StoreEvent.ControllerObserved observed, int knownEpoch, Step step) {
+    void controllerObserved(StoreEvent.ControllerObserved observed, int knownEpoch, ElectionStep step) {
         StoreEvent.ControllerObserved before = znode;
         znode = observed;
         if (role.get() instanceof Role.Standby && (!observed.exists() || observed.ours())) {
@@ -232,7 +232,7 @@ public final class Candidate {
     }
 
     /** A silent node can win a race. Regent's nodes then resign by themselves, but Apache Kafka's must be replaced. */
-    private void reviewController(int knownEpoch, Step step) {
+    private void reviewController(int knownEpoch, ElectionStep step) {
         controllerId().ifPresent(id -> {
             if (peers.silenceOf(id).isPresent()) {
                 step.after(SILENT_WINNER_MS, role.whileItLasts(new ElectionEvent.SilentWinnerDue(id, knownEpoch)));
@@ -242,7 +242,7 @@ public final class Candidate {
     }
 
     /** Acts on a new verdict against another node, unless that node has registered again. */
-    void died(PeerWatch.Dead dead, int knownEpoch, Step step) {
+    void died(PeerWatch.Dead dead, int knownEpoch, ElectionStep step) {
         if (dead.sign() != PeerWatch.Sign.SILENCE) {
             removedInEpoch.remove(dead.brokerId());
         }
@@ -252,7 +252,7 @@ public final class Candidate {
     }
 
     /** A node that may not race, or should let others go first, only deletes the dead node's {@code /controller}. */
-    void replaceIfController(PeerWatch.Dead dead, int knownEpoch, Step step) {
+    void replaceIfController(PeerWatch.Dead dead, int knownEpoch, ElectionStep step) {
         if (!follows(dead.brokerId())) {
             return;
         }
@@ -273,7 +273,7 @@ public final class Candidate {
     }
 
     /** The witnesses' verdict against this node has ended. */
-    void heardAgain(Step step) {
+    void heardAgain(ElectionStep step) {
         if (role.get() instanceof Role.Abstaining) {
             run(step);
         } else {
@@ -282,7 +282,7 @@ public final class Candidate {
     }
 
     /** The last reports of a verdict that is being withdrawn look like a cut. The wait for that cut ends with them. */
-    void reportsChanged(Step step) {
+    void reportsChanged(ElectionStep step) {
         boolean yieldsForCut = role.get() instanceof Role.Waiting waiting && waiting.yieldsForCut();
         if (yieldsForCut && peers.cuts().reasonToYield().isEmpty()) {
             run(step);
@@ -292,14 +292,14 @@ public final class Candidate {
     }
 
     /** The nodes to which this one gives a head start may be the dead ones. */
-    void peersFailedToObject(Step step) {
+    void peersFailedToObject(ElectionStep step) {
         if (role.get() instanceof Role.Waiting
                 && peers.dead().size() == peers.nodes().size() - 1) {
             run(step);
         }
     }
 
-    void preferred(StoreEvent.PreferredControllersObserved observed, Step step) {
+    void preferred(StoreEvent.PreferredControllersObserved observed, ElectionStep step) {
         preferred = observed;
         takeOverIfPreferred(step);
     }
@@ -317,7 +317,7 @@ public final class Candidate {
      * Takes {@code /controller} over if this node is preferred and the controller is not. This check runs again after
      * each lost race, survey, registration and report.
      */
-    void takeOverIfPreferred(Step step) {
+    void takeOverIfPreferred(ElectionStep step) {
         OptionalInt owner = controllerId();
         if (!(role.get() instanceof Role.Following) || peers.isThisNodeSuspected() || !isPreferredTo(owner)) {
             return;

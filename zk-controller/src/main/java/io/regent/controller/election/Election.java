@@ -63,7 +63,7 @@ public final class Election {
 
     /** Applies the event, and returns its effects in order. Throws if an invariant is broken. */
     public List<ElectionEffect> step(ElectionEvent event, long nowMs, Connections connections) {
-        Step step = new Step(nowMs, connections, pending, new ArrayList<>());
+        ElectionStep step = new ElectionStep(nowMs, connections, pending, new ArrayList<>());
         Role before = role();
         if (!(before instanceof Role.Closed)) {
             apply(event, step);
@@ -86,7 +86,7 @@ public final class Election {
         check(races <= (now instanceof Role.Racing && !isSilent ? 1 : 0), "%s races with %s", now, effects);
     }
 
-    private void apply(ElectionEvent event, Step step) {
+    private void apply(ElectionEvent event, ElectionStep step) {
         switch (event) {
             case ElectionEvent.Stored stored -> stored(stored.event(), step);
             case ElectionEvent.Judged judged -> judged(judged.verdict(), step);
@@ -107,7 +107,7 @@ public final class Election {
         }
     }
 
-    private void stored(StoreEvent.ForElection event, Step step) {
+    private void stored(StoreEvent.ForElection event, ElectionStep step) {
         switch (event) {
             case StoreEvent.SessionStarted started -> candidate.run(step);
             case StoreEvent.SessionExpired expired ->
@@ -144,7 +144,7 @@ public final class Election {
         }
     }
 
-    private void judged(MembershipEffect.Verdict verdict, Step step) {
+    private void judged(MembershipEffect.Verdict verdict, ElectionStep step) {
         switch (verdict) {
             case MembershipEffect.Suspected suspected -> candidate.died(suspected.dead(), knownEpoch, step);
             case MembershipEffect.Unreachable silent -> candidate.died(silent.dead(), knownEpoch, step);
@@ -155,7 +155,7 @@ public final class Election {
         }
     }
 
-    private void fired(Timer timer, Step step) {
+    private void fired(Timer timer, ElectionStep step) {
         pending.remove(timer);
         switch (timer) {
             case BACKOFF -> candidate.run(step);
@@ -168,7 +168,7 @@ public final class Election {
         }
     }
 
-    private void epochObserved(int epoch, Step step) {
+    private void epochObserved(int epoch, ElectionStep step) {
         knownEpoch = Math.max(knownEpoch, epoch);
         if (role() instanceof Role.Waiting) {
             // The last race may have failed because the epoch could not be parsed, and it may be repaired now.
@@ -178,12 +178,12 @@ public final class Election {
         }
     }
 
-    private void registrationsChanged(Step step) {
+    private void registrationsChanged(ElectionStep step) {
         fitness.registrationsChanged(step);
         candidate.takeOverIfPreferred(step);
     }
 
-    private void failed(String reason, Step step) {
+    private void failed(String reason, ElectionStep step) {
         if (role() instanceof Role.InTerm) {
             incumbent.resignAndRunAgain(reason, step);
         } else {

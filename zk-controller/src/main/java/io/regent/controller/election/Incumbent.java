@@ -69,18 +69,18 @@ public final class Incumbent {
         return role.get() instanceof Role.InTerm held && held.term().equals(term);
     }
 
-    void begin(Term term, Step step) {
+    void begin(Term term, ElectionStep step) {
         role.enter(new Role.Loading(term));
         step.add(new ElectionEffect.BeginTerm(term));
         step.after(loadTimeoutMs, role.whileItLasts(Timer.LOAD_TIMEOUT));
     }
 
-    void loadTimedOut(Step step) {
+    void loadTimedOut(ElectionStep step) {
         resignAndYield("the cluster was not loaded within " + loadTimeoutMs + " ms", step);
         loadTimeoutMs *= 2;
     }
 
-    void loaded(StoreEvent.Loaded loaded, Step step) {
+    void loaded(StoreEvent.Loaded loaded, ElectionStep step) {
         if (role.get() instanceof Role.Loading && holds(loaded.term())) {
             role.enter(new Role.Active(loaded.term()));
             loadTimeoutMs = FIRST_LOAD_TIMEOUT_MS;
@@ -89,7 +89,7 @@ public final class Incumbent {
         }
     }
 
-    void checkFitness(Step step) {
+    void checkFitness(ElectionStep step) {
         Optional<String> reason = fitness.reasonToResign(step);
         if (reason.isPresent()) {
             resignAndYield(reason.get(), step);
@@ -99,7 +99,7 @@ public final class Incumbent {
         }
     }
 
-    private void scheduleChecks(Step step) {
+    private void scheduleChecks(ElectionStep step) {
         step.after(BrokerReachability.CHECK_MS, role.whileItLasts(Timer.FITNESS_CHECK));
         // A node that could take over may have returned without a change of the reports.
         if (peers.cuts().isReportedByBroker()) {
@@ -107,7 +107,7 @@ public final class Incumbent {
         }
     }
 
-    void reportsChanged(Step step) {
+    void reportsChanged(ElectionStep step) {
         if (!peers.cuts().isReportedByBroker()) {
             forCut.startOver();
         } else if (role.get() instanceof Role.Active) {
@@ -116,7 +116,7 @@ public final class Incumbent {
     }
 
     /** The controller resigns only once for as long as a broker reports it, and only if there is a better node. */
-    void resignIfCut(Step step) {
+    void resignIfCut(ElectionStep step) {
         Optional<String> reason = peers.cuts().reasonToYield();
         boolean lasts = reason.isPresent() && peers.cuts().isReportedByBroker();
         if (lasts && forCut.isDue(true) && cutResignations.tryAcquire(step.nowMs())) {
@@ -124,28 +124,28 @@ public final class Incumbent {
         }
     }
 
-    void reportedSilent(Step step) {
+    void reportedSilent(ElectionStep step) {
         if (role.get() instanceof Role.InTerm) {
             resign(Candidate.REPORTED_SILENT, step);
             candidate.run(step);
         }
     }
 
-    void controllerObserved(StoreEvent.ControllerObserved observed, Step step) {
+    void controllerObserved(StoreEvent.ControllerObserved observed, ElectionStep step) {
         if (role.get() instanceof Role.InTerm && !observed.ours()) {
             resignAndRunAgain(observed.exists() ? "another node holds /controller" : "/controller was deleted", step);
         }
     }
 
     /** If most brokers know a higher epoch, ZooKeeper's is too low, usually by little. Each term raises it by one. */
-    void epochRefused(int brokers, Step step) {
+    void epochRefused(int brokers, ElectionStep step) {
         if (role.get() instanceof Role.InTerm && 2 * brokers > peers.live().size() && raises.tryAcquire(step.nowMs())) {
             renew("most brokers have seen a higher controller epoch", step);
         }
     }
 
     /** Starts the next term with an image read again from ZooKeeper, without giving up {@code /controller}. */
-    void renew(String reason, Step step) {
+    void renew(String reason, ElectionStep step) {
         if (role.get() instanceof Role.InTerm held) {
             if (renewals.tryAcquire(step.nowMs())) {
                 timeline.renews(held.term(), reason);
@@ -157,22 +157,22 @@ public final class Incumbent {
         }
     }
 
-    void resignAndRunAgain(String reason, Step step) {
+    void resignAndRunAgain(String reason, ElectionStep step) {
         resign(reason, step);
         candidate.runAfterBackoff(step);
     }
 
-    private void resignAndYield(String reason, Step step) {
+    private void resignAndYield(String reason, ElectionStep step) {
         resign(reason, step);
         candidate.runAfterOthers(reason, step);
     }
 
-    void resignAndEnter(Role next, String reason, Step step) {
+    void resignAndEnter(Role next, String reason, ElectionStep step) {
         resign(reason, step);
         role.enter(next);
     }
 
-    private void resign(String reason, Step step) {
+    private void resign(String reason, ElectionStep step) {
         if (role.get() instanceof Role.InTerm held) {
             timeline.resigned(held.term(), reason);
             step.add(new ElectionEffect.Resign(held.term()));

@@ -51,7 +51,7 @@ public final class NodeFitness {
      * A node that is only a broker needs to know no more than the versions of Apache Kafka's brokers. A node's own
      * broker is surveyed unless the node is alone, and so has nobody to give way to.
      */
-    void registrationsChanged(Step step) {
+    void registrationsChanged(ElectionStep step) {
         outdated = true;
         boolean surveysItself =
                 hasControllerRole() && peers.nodes().stream().anyMatch(node -> node.id() != settings.nodeId());
@@ -64,7 +64,7 @@ public final class NodeFitness {
         }
     }
 
-    void surveyed(BrokerSurvey survey, Step step) {
+    void surveyed(BrokerSurvey survey, ElectionStep step) {
         outdated = true;
         surveys.surveyed(survey, step);
     }
@@ -99,7 +99,7 @@ public final class NodeFitness {
         return disqualification.map(Finding::message);
     }
 
-    boolean hasErrors(Step step) {
+    boolean hasErrors(ElectionStep step) {
         reviewHeartbeats(step);
         judgeIfOutdated(step);
         return findings.stream().anyMatch(finding -> finding.level() == Finding.Level.ERROR);
@@ -117,7 +117,7 @@ public final class NodeFitness {
      * Whether all is known that can be known. The survey of a broker that does not respond to heartbeats is not
      * awaited.
      */
-    boolean isKnown(Step step) {
+    boolean isKnown(ElectionStep step) {
         boolean listenersMatter = peers.registered().stream()
                 .flatMap(broker -> surveys.last(broker).stream())
                 .anyMatch(survey -> survey.controllerListener().isPresent());
@@ -127,7 +127,7 @@ public final class NodeFitness {
     }
 
     /** One periodic check of the active controller; returns the reason if it should resign. */
-    Optional<String> reasonToResign(Step step) {
+    Optional<String> reasonToResign(ElectionStep step) {
         if (reachability.shouldResign(step)) {
             return Optional.of(reachability.describe(step));
         }
@@ -141,7 +141,7 @@ public final class NodeFitness {
     }
 
     /** Heartbeats raise no event when they succeed again, so a finding that rests on them is reviewed until they do. */
-    void reviewHeartbeats(Step step) {
+    void reviewHeartbeats(ElectionStep step) {
         boolean missesMost = reachability.missesMost(step);
         outdated |= missesMost != missedMost;
         missedMost = missesMost;
@@ -150,7 +150,7 @@ public final class NodeFitness {
         }
     }
 
-    void judgeIfOutdated(Step step) {
+    void judgeIfOutdated(ElectionStep step) {
         if (!outdated) {
             return;
         }
@@ -177,7 +177,7 @@ public final class NodeFitness {
     /**
      * Heartbeats are more recent than a survey that once succeeded. A node's own broker may not accept connections yet.
      */
-    private BrokerSurvey current(BrokerRegistration broker, Step step) {
+    private BrokerSurvey current(BrokerRegistration broker, ElectionStep step) {
         BrokerSurvey last = surveys.last(broker).orElseGet(() -> BrokerSurvey.blank(broker));
         if (broker.id() == settings.nodeId() && last.failedBy(BrokerSurvey.Cause.UNREACHABLE)) {
             return BrokerSurvey.blank(broker);

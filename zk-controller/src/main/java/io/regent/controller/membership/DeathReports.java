@@ -55,12 +55,12 @@ public final class DeathReports {
         this.decidesAlone = decidesAlone;
     }
 
-    void died(PeerWatch.Dead dead, Step step) {
+    void died(PeerWatch.Dead dead, MembershipStep step) {
         pending.put(dead.brokerId(), new AwaitingClose(dead));
         checkConnection(dead, step.nowMs(), step);
     }
 
-    void checkConnection(PeerWatch.Dead dead, long reportedMs, Step step) {
+    void checkConnection(PeerWatch.Dead dead, long reportedMs, MembershipStep step) {
         if (!(pending.get(dead.brokerId()) instanceof AwaitingClose report
                 && report.dead().equals(dead)
                 && peers.isWatched(dead))) {
@@ -86,7 +86,7 @@ public final class DeathReports {
     }
 
     /** Records an answer to a roll call, and confirms the reports that have waited for it. */
-    void answered(PeerWatch.Answered answer, Step step) {
+    void answered(PeerWatch.Answered answer, MembershipStep step) {
         if (!rollCalls.answered(answer) || step.nowMs() < confirmsFromMs) {
             return;
         }
@@ -98,26 +98,26 @@ public final class DeathReports {
     }
 
     /** Turns to ZooKeeper with the reports that the latest roll call has not confirmed in time. */
-    void accuse(Step step) {
+    void accuse(MembershipStep step) {
         if (!rollCalls.isRecent() && !awaitingAnswer().isEmpty()) {
             step.add(new MembershipEffect.Accuse(awaitingAnswer()));
         }
     }
 
     /** A report that has come since the accusation leads to another one, which decides on all of them. */
-    void unopposed(List<PeerWatch.Dead> accused, Step step) {
+    void unopposed(List<PeerWatch.Dead> accused, MembershipStep step) {
         if (accused.containsAll(awaitingAnswer())) {
             awaitingAnswer().forEach(dead -> confirm(dead, /* isUnopposed= */ true, step));
         }
     }
 
-    private void confirm(PeerWatch.Dead dead, boolean isUnopposed, Step step) {
+    private void confirm(PeerWatch.Dead dead, boolean isUnopposed, MembershipStep step) {
         pending.remove(dead.brokerId());
         peers.died(dead, isUnopposed);
         step.add(new MembershipEffect.Suspected(dead));
     }
 
-    void revived(PeerWatch.Revived revived, Step step) {
+    void revived(PeerWatch.Revived revived, MembershipStep step) {
         if (pending.remove(revived.brokerId()) instanceof AwaitingAnswer) {
             awaitOtherPeers(step);
         }
@@ -126,7 +126,7 @@ public final class DeathReports {
     }
 
     /** This node's own way may just have returned, so the reported peers get time to respond too. */
-    private void awaitOtherPeers(Step step) {
+    private void awaitOtherPeers(MembershipStep step) {
         if (!awaitingAnswer().isEmpty()) {
             confirmsFromMs = step.nowMs() + RECONNECT_MS;
             step.after(RECONNECT_MS, new MembershipEvent.RollCallDue());

@@ -44,7 +44,7 @@ public final class FlappingNodes {
     private final Map<Integer, Long> processes = new HashMap<>();
 
     /** Counts the verdicts of a step. A restart ends the wait, so the deaths of different processes do not add up. */
-    void update(Peers peers, Step step) {
+    void update(Peers peers, MembershipStep step) {
         histories.keySet().removeIf(id -> !peers.isWatched(id));
         for (BrokerRegistration node : peers.nodes()) {
             if (!Objects.equals(processes.put(node.id(), node.timestampMs()), node.timestampMs())) {
@@ -71,7 +71,7 @@ public final class FlappingNodes {
         }
     }
 
-    private void revived(int nodeId, Step step) {
+    private void revived(int nodeId, MembershipStep step) {
         if (!(histories.get(nodeId) instanceof Down history)) {
             return;
         }

@@ -54,7 +54,7 @@ public final class Membership {
 
     /** Applies the event, and returns its effects in order. Throws if an invariant is broken. */
     public List<MembershipEffect> step(MembershipEvent event, long nowMs, Connections connections) {
-        Step step = new Step(nowMs, connections, new ArrayList<>());
+        MembershipStep step = new MembershipStep(nowMs, connections, new ArrayList<>());
         switch (event) {
             case MembershipEvent.Stored stored -> stored(stored.event(), step);
             case MembershipEvent.Reported reported -> reported(reported.report(), step);
@@ -74,7 +74,7 @@ public final class Membership {
         return step.effects();
     }
 
-    private void reported(PeerWatch.Report report, Step step) {
+    private void reported(PeerWatch.Report report, MembershipStep step) {
         switch (report) {
             case PeerWatch.Dead dead -> deaths.died(dead, step);
             case PeerWatch.Revived revived -> deaths.revived(revived, step);
@@ -83,7 +83,7 @@ public final class Membership {
         }
     }
 
-    private void stored(StoreEvent.ForMembership event, Step step) {
+    private void stored(StoreEvent.ForMembership event, MembershipStep step) {
         switch (event) {
             case StoreEvent.BrokersObserved observed -> {
                 peers.brokersObserved(observed, step);

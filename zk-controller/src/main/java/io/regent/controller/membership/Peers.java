@@ -65,7 +65,7 @@ public final class Peers {
         this.flapping = flapping;
     }
 
-    void brokersObserved(StoreEvent.BrokersObserved observed, Step step) {
+    void brokersObserved(StoreEvent.BrokersObserved observed, MembershipStep step) {
         // A registration that a controller has removed is a verdict too.
         if (observed.deregistered().stream().anyMatch(id -> !deregistered.contains(id) && !isSuspected(id))) {
             rollCalls.begin(step);
@@ -83,12 +83,12 @@ public final class Peers {
         observed(step);
     }
 
-    void controllerOnlyNodesObserved(List<BrokerRegistration> registered, Step step) {
+    void controllerOnlyNodesObserved(List<BrokerRegistration> registered, MembershipStep step) {
         controllerOnlyNodes = registered;
         observed(step);
     }
 
-    private void observed(Step step) {
+    private void observed(MembershipStep step) {
         watched.keySet().retainAll(deregistered);
         Stream.concat(brokers.stream(), controllerOnlyNodes.stream()).forEach(node -> {
             watched.put(node.id(), node);

@@ -32,7 +32,7 @@ public final class RollCalls {
     }
 
     /** Begins a roll call. The answers to earlier ones no longer count. */
-    void begin(Step step) {
+    void begin(MembershipStep step) {
         latest++;
         answers.clear();
         step.add(new MembershipEffect.CallRoll(latest));

@@ -29,17 +29,17 @@ final class SilentNodes {
     }
 
     /** Reports the nodes that do not respond to this node. */
-    void silent(PeerWatch.Silence silence, Step step) {
+    void silent(PeerWatch.Silence silence, MembershipStep step) {
         silentToThis = silence.nodes();
         report(step);
     }
 
-    void registrationsChanged(Step step) {
+    void registrationsChanged(MembershipStep step) {
         report(step);
         judgeOthers(step);
     }
 
-    private void report(Step step) {
+    private void report(MembershipStep step) {
         Set<PeerWatch.Silent> now = silentToThis.stream()
                 .filter(node -> peers.isWatched(node.brokerId()))
                 .collect(Collectors.toSet());
@@ -50,7 +50,7 @@ final class SilentNodes {
     }
 
     /** Judges all nodes again after the witnesses' reports have changed. */
-    void observed(SilenceReports reports, Step step) {
+    void observed(SilenceReports reports, MembershipStep step) {
         boolean wasSuspected = peers.isThisNodeSuspected();
         peers.reportsObserved(reports);
         if (peers.isThisNodeSuspected() != wasSuspected) {
@@ -59,7 +59,7 @@ final class SilentNodes {
         judgeOthers(step);
     }
 
-    private void judgeOthers(Step step) {
+    private void judgeOthers(MembershipStep step) {
         peers.nodes().stream().filter(node -> node.id() != settings.nodeId()).forEach(node -> judge(node, step));
         step.add(new MembershipEffect.LeaveToOthers(peers.nodes().stream()
                 .map(BrokerRegistration::id)
@@ -67,7 +67,7 @@ final class SilentNodes {
                 .collect(Collectors.toSet())));
     }
 
-    private void judge(BrokerRegistration node, Step step) {
+    private void judge(BrokerRegistration node, MembershipStep step) {
         Standing before = peers.standing(node.id());
         Set<Integer> witnesses = peers.reports().verdict(node.id(), peers.witnessesAgainst(node.id()));
         if (witnesses.isEmpty()) {

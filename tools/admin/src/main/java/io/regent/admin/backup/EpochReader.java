@@ -39,8 +39,8 @@ final class EpochReader {
         checkpoint.forEach(entry -> reader.add(new Epoch(entry.epoch, entry.startOffset, Epoch.UNKNOWN)));
         List<Path> segments = LogFiles.segments(log);
         for (int i = 0; i < segments.size(); i++) {
-            long from = LogTail.baseOffset(segments.get(i));
-            long to = i + 1 < segments.size() ? Math.min(end, LogTail.baseOffset(segments.get(i + 1))) : end;
+            long from = RecoveredEnd.baseOffset(segments.get(i));
+            long to = i + 1 < segments.size() ? Math.min(end, RecoveredEnd.baseOffset(segments.get(i + 1))) : end;
             boolean beginsRestoredEpoch = checkpoint.stream()
                     .anyMatch(entry -> entry.epoch >= ClusterIdZnode.Restore.EPOCH_GAP
                             && entry.startOffset >= from

@@ -69,7 +69,7 @@ record LeaderChoice(
     }
 
     private void reportLoss(Replica leader, Replica follower) {
-        LogComparison logs = compare(leader, follower);
+        TruncationForecast logs = compare(leader, follower);
         if (logs.hidesDivergence()) {
             report(
                     Kind.EPOCH_REUSED,
@@ -98,7 +98,7 @@ record LeaderChoice(
     }
 
     private static String loss(Replica leader, Replica follower) {
-        LogComparison logs = compare(leader, follower);
+        TruncationForecast logs = compare(leader, follower);
         long records = logs.hidesDivergence() ? follower.log().size() : logs.discarded();
         return "broker " + follower.broker() + " discards "
                 + (records == 0 ? "nothing" : "up to " + Units.count(records, "record"))
@@ -109,8 +109,8 @@ record LeaderChoice(
         return replicas.stream().filter(each -> each.broker() != leader.broker());
     }
 
-    private static LogComparison compare(Replica leader, Replica follower) {
-        return new LogComparison(leader.log(), follower.log());
+    private static TruncationForecast compare(Replica leader, Replica follower) {
+        return new TruncationForecast(leader.log(), follower.log());
     }
 
     private void report(Kind kind, String detail) {

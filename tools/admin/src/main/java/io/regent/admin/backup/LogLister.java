@@ -171,9 +171,9 @@ public final class LogLister {
         try {
             Topic.validate(partition.topic());
             List<Path> segments = LogFiles.segments(log);
-            LogTail tail = LogTail.read(segments, recoveryPoint);
+            RecoveredEnd tail = RecoveredEnd.read(segments, recoveryPoint);
             boolean isEmpty = segments.isEmpty() || tail.endOffset() == 0 || Files.size(segments.getFirst()) == 0;
-            long firstOffset = segments.isEmpty() ? 0 : LogTail.baseOffset(segments.getFirst());
+            long firstOffset = segments.isEmpty() ? 0 : RecoveredEnd.baseOffset(segments.getFirst());
             // Kafka drops the epochs of deleted records at once, but keeps those of offloaded ones. The stored start
             // alone
             // cannot tell these apart, since it may be outdated or missing after a crash.
@@ -206,7 +206,7 @@ public final class LogLister {
     }
 
     /** The time from which the retention of the first segment counts. The index of an active segment is incomplete. */
-    private static long timeOfFirst(List<Path> segments, LogTail tail) throws IOException {
+    private static long timeOfFirst(List<Path> segments, RecoveredEnd tail) throws IOException {
         long timestamp = segments.size() == 1
                 ? tail.largestTimestamp()
                 : LogFiles.largestTimestamp(segments.getFirst()).toEpochMilli();

@@ -4,9 +4,9 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.topics.InheritedSettings;
 import io.regent.admin.topics.LossCounter;
 import io.regent.admin.topics.RetentionLoss;
-import io.regent.admin.topics.TopicDefaults;
 import io.regent.admin.topics.TopicSettings;
 import io.regent.broker.metadata.TopicMetadata;
 import java.util.List;
@@ -26,14 +26,14 @@ public final class ReleaseLosses {
         try (ClusterClient cluster = connect.get()) {
             var metadata = ClusterClient.snapshot(cluster.metadata());
             var configs = TopicSettings.readAll(cluster, names);
-            var brokers = TopicDefaults.brokerSettings(cluster);
+            var brokers = InheritedSettings.brokerSettings(cluster);
             LossCounter counter = new LossCounter(cluster);
             for (Release release : releases) {
                 try {
                     TopicMetadata topic = metadata.topic(release.topic())
                             .orElseThrow(() -> new CommandFailure("the brokers do not show the topic to this user"));
-                    TopicDefaults defaults =
-                            TopicDefaults.read(brokers, topic, HoldOverrides.keysMissingIn(release.result()));
+                    InheritedSettings defaults =
+                            InheritedSettings.read(brokers, topic, HoldOverrides.keysMissingIn(release.result()));
                     defaults.failure().ifPresent(reason -> counter.addUnknown(topic.name(), reason));
                     counter.add(topic, configs.apply(topic.name()), release.result(), defaults);
                 } catch (CommandFailure e) {

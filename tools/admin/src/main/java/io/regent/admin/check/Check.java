@@ -109,7 +109,7 @@ public final class Check {
      *
      * @param progress receives a line for each step, and a line per second during a long step
      */
-    public static Report run(Path file, Map<String, String> overrides, Consumer<String> progress) {
+    public static CheckReport run(Path file, Map<String, String> overrides, Consumer<String> progress) {
         List<Finding> findings = new ArrayList<>();
         Check check;
         try {
@@ -121,7 +121,7 @@ public final class Check {
             findings.add(Findings.notChecked(
                     "this node's listeners, certificates and plug-ins, ZooKeeper and the cluster",
                     "the configuration is invalid"));
-            return new Report(findings);
+            return new CheckReport(findings);
         }
         check.findings.addAll(findings);
         return check.run();
@@ -143,7 +143,7 @@ public final class Check {
         }
     }
 
-    private Report run() {
+    private CheckReport run() {
         Optional<Observation> seen = observe();
         findings.addAll(NodeChecks.warnings(config));
         findings.addAll(NodeChecks.certificates(current, Instant.now()));
@@ -154,7 +154,7 @@ public final class Check {
                 current, seen.map(cluster -> cluster.brokers().values()).orElse(List.of())));
         overrides.ifPresent(stored -> findings.replaceAll(finding -> NodeChecks.withOrigin(finding, stored)));
         seen.ifPresent(this::judge);
-        return new Report(findings);
+        return new CheckReport(findings);
     }
 
     /** The checks that need nothing but what was read. */

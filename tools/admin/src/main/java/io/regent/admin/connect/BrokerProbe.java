@@ -47,11 +47,11 @@ public final class BrokerProbe implements CoordinatorClient.Connection, AutoClos
     private static final String CLIENT_ID = "regent-probe";
     private static final String QUORUM_TOPIC = "__cluster_metadata";
 
-    private final BrokerConnection connection;
+    private final ToolConnection connection;
     private int correlationId;
     private ApiVersionsResponse versions;
 
-    private BrokerProbe(BrokerConnection connection) {
+    private BrokerProbe(ToolConnection connection) {
         this.connection = connection;
     }
 

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 
 /** A connection to a PLAINTEXT listener. */
-final class PlainConnection implements BrokerConnection {
+final class PlainConnection implements ToolConnection {
 
     /** The first two bytes of the alert with which a TLS server refuses other data. */
     private static final int TLS_ALERT = 0x1503;

@@ -21,7 +21,7 @@ import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 
 /** A connection with TLS, a SASL login or both. Kafka's selector performs the handshakes, and renews the login. */
-final class SecureConnection implements BrokerConnection {
+final class SecureConnection implements ToolConnection {
 
     /** The selector's name for its only connection. */
     private static final String ID = "0";

@@ -38,18 +38,18 @@ public final class DiskPlanner {
      *
      * @throws CommandFailure if a directory is offline
      */
-    public static List<Move> balance(LogDirs dirs) {
+    public static List<DiskMove> balance(LogDirs dirs) {
         requireOnline(dirs);
-        Map<TopicPartition, Move> moves = new TreeMap<>(Selection.BY_NAME);
+        Map<TopicPartition, DiskMove> moves = new TreeMap<>(Selection.BY_NAME);
         List<Directory> all = directories(dirs);
-        for (Move move : dirs.running()) {
+        for (DiskMove move : dirs.running()) {
             moves.put(move.partition(), move);
             all.forEach(dir -> dir.applyRunning(move, dirs.remainingBytes(move)));
         }
         // A later step may redirect an earlier one, which leaves nothing for a second plan to improve.
-        for (Optional<Move> next = next(all); next.isPresent(); next = next(all)) {
-            Move step = next.get();
-            Move move = dirs.move(step.partition(), step.to()).orElseThrow();
+        for (Optional<DiskMove> next = next(all); next.isPresent(); next = next(all)) {
+            DiskMove step = next.get();
+            DiskMove move = dirs.move(step.partition(), step.to()).orElseThrow();
             moves.put(move.partition(), move);
             all.forEach(dir -> dir.applyPlanned(step, move.from()));
         }
@@ -67,8 +67,8 @@ public final class DiskPlanner {
     }
 
     /** Returns the bytes that the destination of these moves lacks for them and the running ones, or 0 if they fit. */
-    public static long missingBytes(LogDirs dirs, List<Move> moves) {
-        Map<TopicPartition, Move> all = new TreeMap<>(Selection.BY_NAME);
+    public static long missingBytes(LogDirs dirs, List<DiskMove> moves) {
+        Map<TopicPartition, DiskMove> all = new TreeMap<>(Selection.BY_NAME);
         Stream.concat(dirs.running().stream(), moves.stream()).forEach(move -> all.put(move.partition(), move));
         List<Directory> after = directories(dirs);
         all.values().forEach(move -> after.forEach(dir -> dir.applyRunning(move, dirs.remainingBytes(move))));
@@ -85,14 +85,14 @@ public final class DiskPlanner {
     }
 
     /** Prefers the fullest source and the emptiest destination. */
-    private static Optional<Move> next(List<Directory> all) {
+    private static Optional<DiskMove> next(List<Directory> all) {
         List<Directory> byFill =
                 all.stream().sorted(Comparator.comparingDouble(Directory::fill)).toList();
         for (Directory from : byFill.reversed()) {
             for (Directory to : byFill) {
                 Optional<Replica> replica = best(from, to);
                 if (replica.isPresent()) {
-                    return replica.map(found -> new Move(found.partition(), from.path, to.path, found.bytes()));
+                    return replica.map(found -> new DiskMove(found.partition(), from.path, to.path, found.bytes()));
                 }
             }
         }
@@ -155,7 +155,7 @@ public final class DiskPlanner {
             return Math.min(roomBytes, (long) (Math.max(0.5, source.fill()) * spaceForLogsBytes) - logBytes);
         }
 
-        void applyRunning(Move move, long remainingBytes) {
+        void applyRunning(DiskMove move, long remainingBytes) {
             if (path.equals(move.from()) && !move.stays()) {
                 movable.remove(new Replica(move.partition(), move.bytes()));
                 logBytes -= move.bytes();
@@ -169,7 +169,7 @@ public final class DiskPlanner {
         }
 
         /** @param origin the directory that holds the replica before any step */
-        void applyPlanned(Move step, String origin) {
+        void applyPlanned(DiskMove step, String origin) {
             applyRunning(step, step.bytes());
             if (path.equals(step.to())) {
                 movable.add(new Replica(step.partition(), step.bytes()));

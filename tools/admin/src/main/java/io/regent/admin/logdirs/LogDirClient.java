@@ -81,13 +81,13 @@ public record LogDirClient(ClusterClient cluster) {
     }
 
     /** Starts the moves, and returns the reason for each that was not started. Repeating a running move is harmless. */
-    public Map<TopicPartition, String> start(int broker, List<Move> moves) {
+    public Map<TopicPartition, String> start(int broker, List<DiskMove> moves) {
         var byReplica = Maps.uniqueIndex(
                 moves,
                 move -> new TopicPartitionReplica(
                         move.partition().topic(), move.partition().partition(), broker));
         var results = cluster.admin()
-                .alterReplicaLogDirs(Maps.transformValues(byReplica, Move::to))
+                .alterReplicaLogDirs(Maps.transformValues(byReplica, DiskMove::to))
                 .values();
         Map<TopicPartition, String> failures = new HashMap<>();
         byReplica.forEach((replica, move) -> {

@@ -25,11 +25,12 @@ public record LogDirs(int broker, List<LogDir> all) {
     }
 
     /** Returns empty if no online directory holds a replica of the partition. */
-    public Optional<Move> move(TopicPartition partition, String to) {
+    public Optional<DiskMove> move(TopicPartition partition, String to) {
         return all.stream()
                 .filter(dir -> dir.replicas().containsKey(partition))
                 .findFirst()
-                .map(dir -> new Move(partition, dir.path(), to, dir.replicas().get(partition)));
+                .map(dir ->
+                        new DiskMove(partition, dir.path(), to, dir.replicas().get(partition)));
     }
 
     /** The directory to which a replica is moving. */
@@ -37,7 +38,7 @@ public record LogDirs(int broker, List<LogDir> all) {
         return all.stream().filter(dir -> dir.copies().containsKey(partition)).findFirst();
     }
 
-    public List<Move> running() {
+    public List<DiskMove> running() {
         return all.stream()
                 .flatMap(dir ->
                         dir.copies().keySet().stream().flatMap(partition -> move(partition, dir.path()).stream()))
@@ -45,20 +46,20 @@ public record LogDirs(int broker, List<LogDir> all) {
     }
 
     /** Whether the replica is in the move's destination, and is not moving elsewhere. */
-    public boolean isComplete(Move move) {
+    public boolean isComplete(DiskMove move) {
         return named(move.to()).replicas().containsKey(move.partition())
                 && destinationOf(move.partition()).isEmpty();
     }
 
     /** Whether the move's replica is moving to a different directory. */
-    public boolean cancelsAnother(Move move) {
+    public boolean cancelsAnother(DiskMove move) {
         return destinationOf(move.partition())
                 .filter(dir -> !dir.path().equals(move.to()))
                 .isPresent();
     }
 
     /** What the broker has yet to copy for this move. */
-    long remainingBytes(Move move) {
+    long remainingBytes(DiskMove move) {
         long copiedBytes = named(move.to()).copies().getOrDefault(move.partition(), 0L);
         return move.stays() ? 0 : Math.max(0, move.bytes() - copiedBytes);
     }

@@ -14,14 +14,14 @@ public final class MoveWatch {
     /** Longer than the pauses of a throttled copy, whose rate is measured over 11 s. */
     private static final Duration STALL = Duration.ofSeconds(20);
 
-    private final List<Move> moves;
+    private final List<DiskMove> moves;
     private final Output output;
     private final ProgressLine progress;
     private final Stopwatch sinceAdvance = Stopwatch.createStarted();
     private long leastRemainingBytes = Long.MAX_VALUE;
     private boolean wasIdle;
 
-    public MoveWatch(List<Move> moves, Output output) {
+    public MoveWatch(List<DiskMove> moves, Output output) {
         this.moves = moves;
         this.output = output;
         this.progress = new ProgressLine(output);
@@ -38,7 +38,7 @@ public final class MoveWatch {
 
     private boolean hasEnded(LogDirs now) {
         long complete = moves.stream().filter(now::isComplete).count();
-        List<Move> running = moves.stream()
+        List<DiskMove> running = moves.stream()
                 .filter(move -> now.named(move.to()).copies().containsKey(move.partition()))
                 .flatMap(move -> now.move(move.partition(), move.to()).stream())
                 .toList();

@@ -17,7 +17,7 @@ public final class ClusterReadings implements AutoCloseable {
             Thread.ofPlatform().daemon().name("cluster-reading-", 0).factory());
 
     private final BrokerInsight node;
-    private final Reading<Layout> borrowed;
+    private final Reading<VisibleMetadata> borrowed;
     private final Reading<Groups> groups;
     private final Reading<Groups> ownGroups;
     private final Reading<Logs> logs;
@@ -32,7 +32,8 @@ public final class ClusterReadings implements AutoCloseable {
                 new Reading<>(new GroupSource(this::layout, newCalls(), leader -> true, clockMs), threads, clockMs);
         this.ownGroups = new Reading<>(
                 new GroupSource(
-                        () -> Optional.of(Layout.announced(node.metadata().current())),
+                        () -> Optional.of(
+                                VisibleMetadata.announced(node.metadata().current())),
                         newCalls(),
                         leader -> leader == node.brokerId(),
                         clockMs),
@@ -51,11 +52,11 @@ public final class ClusterReadings implements AutoCloseable {
      * The metadata as announced, or as a broker reports it if this node gets no announcements; empty if it is not
      * known.
      */
-    public Optional<Layout> layout() {
+    public Optional<VisibleMetadata> layout() {
         return node.brokers().getsAnnouncements()
                 ? Optional.of(node.metadata().current())
                         .filter(now -> !now.aliveBrokers().isEmpty())
-                        .map(Layout::announced)
+                        .map(VisibleMetadata::announced)
                 : borrowed.get().map(Reading.Sample::value);
     }
 

@@ -35,7 +35,7 @@ final class GroupSource implements Reading.Source<Groups> {
     private static final Comparator<Group> LARGEST_LAG_FIRST =
             Comparator.comparingLong((Group group) -> -group.lag().orElse(-1)).thenComparing(Group::id);
 
-    private final Supplier<Optional<Layout>> layouts;
+    private final Supplier<Optional<VisibleMetadata>> layouts;
     private final BrokerCalls brokers;
     private final Rights rights;
     private final IntPredicate wanted;
@@ -43,7 +43,11 @@ final class GroupSource implements Reading.Source<Groups> {
     /**
      * @param wanted selects partitions of {@code __consumer_offsets} by the id of their leader, which is -1 without one
      */
-    GroupSource(Supplier<Optional<Layout>> layouts, BrokerCalls brokers, IntPredicate wanted, LongSupplier clockMs) {
+    GroupSource(
+            Supplier<Optional<VisibleMetadata>> layouts,
+            BrokerCalls brokers,
+            IntPredicate wanted,
+            LongSupplier clockMs) {
         this.layouts = layouts;
         this.brokers = brokers;
         this.rights = new Rights(brokers, clockMs);
@@ -61,11 +65,11 @@ final class GroupSource implements Reading.Source<Groups> {
 
     @Override
     public Optional<Groups> read() throws InterruptedException {
-        Optional<Layout> layout = layouts.get();
+        Optional<VisibleMetadata> layout = layouts.get();
         return layout.isEmpty() ? Optional.empty() : Optional.of(read(layout.get()));
     }
 
-    private Groups read(Layout layout) throws InterruptedException {
+    private Groups read(VisibleMetadata layout) throws InterruptedException {
         MetadataSnapshot now = layout.snapshot();
         Set<String> problems = new LinkedHashSet<>(layout.problems());
         SortedMap<Integer, CoordinatorGroups> answers = brokers.ask(

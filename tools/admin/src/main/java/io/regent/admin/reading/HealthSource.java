@@ -16,10 +16,10 @@ import org.apache.kafka.common.requests.ApiVersionsResponse;
 /** Reads the {@link HealthReport} of each other live broker. A broker that does not respond in time has no report. */
 final class HealthSource implements Reading.Source<List<HealthReport>> {
     private final int self;
-    private final Supplier<Optional<Layout>> layouts;
+    private final Supplier<Optional<VisibleMetadata>> layouts;
     private final BrokerCalls brokers;
 
-    HealthSource(int self, Supplier<Optional<Layout>> layouts, BrokerCalls brokers) {
+    HealthSource(int self, Supplier<Optional<VisibleMetadata>> layouts, BrokerCalls brokers) {
         this.self = self;
         this.layouts = layouts;
         this.brokers = brokers;
@@ -27,7 +27,7 @@ final class HealthSource implements Reading.Source<List<HealthReport>> {
 
     @Override
     public Optional<List<HealthReport>> read() throws InterruptedException {
-        Optional<Layout> layout = layouts.get();
+        Optional<VisibleMetadata> layout = layouts.get();
         if (layout.isEmpty()) {
             return Optional.empty();
         }

@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  * Reads the sizes and offsets of all logs, with three requests to each live broker, and follows each topic's traffic.
  */
 final class LogSource implements Reading.Source<Logs> {
-    private final Supplier<Optional<Layout>> layouts;
+    private final Supplier<Optional<VisibleMetadata>> layouts;
     private final BrokerCalls brokers;
     private final LongSupplier clockMs;
 
@@ -30,7 +30,7 @@ final class LogSource implements Reading.Source<Logs> {
     private volatile Map<String, TopicRates> rates = Map.of();
 
     /** @param clockMs a monotonic clock, with any origin */
-    LogSource(Supplier<Optional<Layout>> layouts, BrokerCalls brokers, LongSupplier clockMs) {
+    LogSource(Supplier<Optional<VisibleMetadata>> layouts, BrokerCalls brokers, LongSupplier clockMs) {
         this.layouts = layouts;
         this.brokers = brokers;
         this.clockMs = clockMs;
@@ -38,11 +38,11 @@ final class LogSource implements Reading.Source<Logs> {
 
     @Override
     public Optional<Logs> read() throws InterruptedException {
-        Optional<Layout> layout = layouts.get();
+        Optional<VisibleMetadata> layout = layouts.get();
         return layout.isEmpty() ? Optional.empty() : Optional.of(read(layout.get()));
     }
 
-    private Logs read(Layout layout) throws InterruptedException {
+    private Logs read(VisibleMetadata layout) throws InterruptedException {
         MetadataSnapshot now = layout.snapshot();
         long atMs = clockMs.getAsLong();
         Set<String> problems = new LinkedHashSet<>(layout.problems());

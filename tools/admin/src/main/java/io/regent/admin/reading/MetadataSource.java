@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the cluster's metadata from a broker, as a client does, for a node that gets no announcements. */
-final class MetadataSource implements Reading.Source<Layout> {
+final class MetadataSource implements Reading.Source<VisibleMetadata> {
     // Operators configure the level by this name.
     private static final Logger LOG = LoggerFactory.getLogger("io.regent.view.reading.MetadataSource");
 
@@ -44,20 +44,21 @@ final class MetadataSource implements Reading.Source<Layout> {
     }
 
     @Override
-    public Optional<Layout> read() throws InterruptedException {
+    public Optional<VisibleMetadata> read() throws InterruptedException {
         try {
             registered = access.registered().get(ZOOKEEPER_WAIT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("Cannot read the brokers from ZooKeeper; asking those that are known", e);
         }
         BrokerAccess.Registered expected = registered;
-        Question<Layout> question =
+        Question<VisibleMetadata> question =
                 new Question<>("metadata", expected.topics().size(), broker -> read(broker, expected));
         List<String> problems = new ArrayList<>();
         for (Node node : expected.brokers().stream()
                 .sorted(Comparator.comparing(each -> each.id() != preferred))
                 .toList()) {
-            Layout found = brokers.ask(question, List.of(node), problems).get(node.id());
+            VisibleMetadata found =
+                    brokers.ask(question, List.of(node), problems).get(node.id());
             // A broker that has just started knows of no brokers yet.
             if (found != null && !found.snapshot().aliveBrokers().isEmpty()) {
                 preferred = node.id();
@@ -68,7 +69,7 @@ final class MetadataSource implements Reading.Source<Layout> {
         return Optional.empty();
     }
 
-    private Layout read(BrokerCalls.Peer broker, BrokerAccess.Registered expected) throws IOException {
+    private VisibleMetadata read(BrokerCalls.Peer broker, BrokerAccess.Registered expected) throws IOException {
         MetadataResponse response = broker.send(MetadataRequest.Builder.allTopics(), MetadataResponse.class);
         // The response lists a controller-only node too, while it is the active controller.
         Set<Integer> others = new HashSet<>(response.brokersById().keySet());
@@ -84,7 +85,7 @@ final class MetadataSource implements Reading.Source<Layout> {
                 ? Set.of()
                 : broker.send(new MetadataRequest.Builder(missing, false), MetadataResponse.class)
                         .topicsByError(Errors.TOPIC_AUTHORIZATION_FAILED);
-        return new Layout(
+        return new VisibleMetadata(
                 snapshot,
                 hidden.isEmpty() ? List.of() : List.of("Topics are missing: " + Rights.explainHidden(hidden)));
     }

@@ -62,7 +62,7 @@ public final class LossCounter {
     }
 
     /** Adds a change that also returns some settings to these defaults. */
-    public void add(TopicMetadata topic, Config current, Map<String, String> changed, TopicDefaults defaults) {
+    public void add(TopicMetadata topic, Config current, Map<String, String> changed, InheritedSettings defaults) {
         for (Map<String, String> inherited : defaults.variants()) {
             Map<String, String> values = new HashMap<>(inherited);
             values.putAll(changed);

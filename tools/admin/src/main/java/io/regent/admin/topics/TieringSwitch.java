@@ -16,7 +16,7 @@ final class TieringSwitch {
 
     /**
      * @param holders the brokers with a replica of the topic
-     * @param settings see {@link TopicDefaults#brokerSettings}
+     * @param settings see {@link InheritedSettings#brokerSettings}
      * @throws CommandFailure if replicas would go offline, or offloaded records may be lost
      */
     static void requireHarmless(String topic, boolean switchesOn, List<Integer> holders, IntFunction<Config> settings) {

@@ -36,7 +36,7 @@ public record TopicChange(
         TopicMetadata topic,
         int partitions,
         List<Setting> settings,
-        TopicDefaults defaults,
+        InheritedSettings defaults,
         Optional<RetentionLoss> loss) {
     /**
      * @param from the value in force; empty if the brokers report none
@@ -67,7 +67,7 @@ public record TopicChange(
         Function<String, Config> configs = wanted.isEmpty()
                 ? name -> new Config(List.of())
                 : TopicSettings.readAll(cluster, Lists.transform(topics, TopicMetadata::name));
-        var brokers = TopicDefaults.brokerSettings(cluster);
+        var brokers = InheritedSettings.brokerSettings(cluster);
         LossCounter counter = new LossCounter(cluster);
         List<TopicChange> changes = new ArrayList<>();
         for (TopicMetadata topic : topics) {
@@ -84,7 +84,7 @@ public record TopicChange(
                     && TopicSettings.isTiered(current) != TieredTopics.isTiered(changed)) {
                 TieringSwitch.requireHarmless(topic.name(), TieredTopics.isTiered(changed), holders(topic), brokers);
             }
-            TopicDefaults defaults = TopicDefaults.read(brokers, topic, removed);
+            InheritedSettings defaults = InheritedSettings.read(brokers, topic, removed);
             if (removed.stream().anyMatch(key -> RetentionLoss.KEYS.contains(key) || mayBeOfHold(current.get(key)))) {
                 defaults.failure().ifPresent(reason -> counter.addUnknown(topic.name(), reason));
             }

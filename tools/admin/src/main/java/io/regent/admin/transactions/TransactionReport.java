@@ -19,19 +19,19 @@ import org.apache.kafka.common.TopicPartition;
 public final class TransactionReport {
     private TransactionReport() {}
 
-    public static List<String> lines(List<Verdict> verdicts, Instant now) {
+    public static List<String> lines(List<TransactionVerdict> verdicts, Instant now) {
         TextTable table = new TextTable("PARTITION", "START OFFSET", "PRODUCER", "TRANSACTIONAL ID", "IDLE", "STATUS");
-        for (Verdict verdict : verdicts) {
-            OpenTransaction open = verdict.transaction();
+        for (TransactionVerdict verdict : verdicts) {
+            PartitionTransaction open = verdict.transaction();
             table.row(
                     open.partition().toString(),
                     Long.toString(open.startOffset()),
                     Long.toString(open.producer().producerId()),
                     verdict.transactionalId()
-                            .orElse(verdict.status() == Verdict.Status.UNKNOWN ? Cells.UNKNOWN : Cells.NONE),
+                            .orElse(verdict.status() == TransactionVerdict.Status.UNKNOWN ? Cells.UNKNOWN : Cells.NONE),
                     verdict.idleTime(now).map(Units::duration).orElse(Cells.UNKNOWN),
                     JsonValues.word(verdict.status())
-                            + (verdict.status() == Verdict.Status.LIVE ? "" : ": " + verdict.reason()));
+                            + (verdict.status() == TransactionVerdict.Status.LIVE ? "" : ": " + verdict.reason()));
         }
         return table.lines();
     }
@@ -58,7 +58,7 @@ public final class TransactionReport {
                 "  partitions:  " + Cells.list(partitions(described)));
     }
 
-    public static Document document(Verdict verdict) {
+    public static Document document(TransactionVerdict verdict) {
         ProducerState producer = verdict.transaction().producer();
         return about(verdict.transaction().partition())
                 .with("startOffset", verdict.transaction().startOffset())

@@ -6,7 +6,7 @@ import com.google.common.collect.Table;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.topics.Selection;
-import io.regent.admin.transactions.Verdict.Owner;
+import io.regent.admin.transactions.TransactionVerdict.Owner;
 import io.regent.broker.metadata.PartitionMetadata;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param problems what could not be read
  */
-public record TransactionSearch(List<Verdict> verdicts, List<String> problems) {
+public record TransactionSearch(List<TransactionVerdict> verdicts, List<String> problems) {
     /** Requests are kept small, since a response has every producer of each partition. */
     private static final int PARTITIONS_PER_REQUEST = 500;
 
@@ -50,7 +50,7 @@ public record TransactionSearch(List<Verdict> verdicts, List<String> problems) {
                 problems.add("partition " + partition + " has no leader, so its transactions are unknown");
             }
         }
-        List<OpenTransaction> before = open(cluster, led, problems);
+        List<PartitionTransaction> before = open(cluster, led, problems);
         if (before.isEmpty()) {
             return new TransactionSearch(List.of(), List.copyOf(problems));
         }
@@ -61,9 +61,9 @@ public record TransactionSearch(List<Verdict> verdicts, List<String> problems) {
         if (!owners.keySet().containsAll(producers)) {
             problems.addAll(ids.gaps());
         }
-        List<OpenTransaction> after = open(
+        List<PartitionTransaction> after = open(
                 cluster,
-                before.stream().map(OpenTransaction::partition).distinct().toList(),
+                before.stream().map(PartitionTransaction::partition).distinct().toList(),
                 problems);
         Instant now = Instant.now();
         return new TransactionSearch(
@@ -72,19 +72,19 @@ public record TransactionSearch(List<Verdict> verdicts, List<String> problems) {
     }
 
     /** Judges the transactions that were open both before and after the coordinators were asked. */
-    static List<Verdict> judge(
-            List<OpenTransaction> before,
-            List<OpenTransaction> after,
+    static List<TransactionVerdict> judge(
+            List<PartitionTransaction> before,
+            List<PartitionTransaction> after,
             Map<Long, Owner> owners,
             boolean areAllIdsKnown,
-            Predicate<OpenTransaction> isOld) {
-        Table<TopicPartition, Long, OpenTransaction> earlier = HashBasedTable.create();
+            Predicate<PartitionTransaction> isOld) {
+        Table<TopicPartition, Long, PartitionTransaction> earlier = HashBasedTable.create();
         before.forEach(open -> earlier.put(open.partition(), open.startOffset(), open));
         return after.stream()
                 .filter(open -> earlier.contains(open.partition(), open.startOffset()))
-                .sorted(Comparator.comparing(OpenTransaction::partition, Selection.BY_NAME)
-                        .thenComparingLong(OpenTransaction::startOffset))
-                .map(open -> Verdict.of(
+                .sorted(Comparator.comparing(PartitionTransaction::partition, Selection.BY_NAME)
+                        .thenComparingLong(PartitionTransaction::startOffset))
+                .map(open -> TransactionVerdict.of(
                         open,
                         Optional.ofNullable(owners.get(open.producer().producerId())),
                         areAllIdsKnown,
@@ -92,20 +92,20 @@ public record TransactionSearch(List<Verdict> verdicts, List<String> problems) {
                 .toList();
     }
 
-    private static List<OpenTransaction> open(
+    private static List<PartitionTransaction> open(
             ClusterClient cluster, List<TopicPartition> partitions, Set<String> problems) {
         Map<TopicPartition, KafkaFuture<PartitionProducerState>> responses = new LinkedHashMap<>();
         for (List<TopicPartition> some : Lists.partition(partitions, PARTITIONS_PER_REQUEST)) {
             var result = cluster.admin().describeProducers(some);
             some.forEach(partition -> responses.put(partition, result.partitionResult(partition)));
         }
-        List<OpenTransaction> open = new ArrayList<>();
+        List<PartitionTransaction> open = new ArrayList<>();
         responses.forEach((partition, response) -> {
             try {
                 cluster.await(response, "read the producers of " + partition).activeProducers().stream()
                         .filter(producer ->
                                 producer.currentTransactionStartOffset().isPresent())
-                        .forEach(producer -> open.add(new OpenTransaction(partition, producer)));
+                        .forEach(producer -> open.add(new PartitionTransaction(partition, producer)));
             } catch (CommandFailure e) {
                 problems.add(e.getMessage());
             }

@@ -35,7 +35,7 @@ public record TransactionSize(long records, boolean isExact) {
     private static final int FETCH_BYTES = 8 * 1024 * 1024;
 
     /** @throws CommandFailure if the log cannot be read */
-    public static TransactionSize count(ClusterClient cluster, OpenTransaction open) {
+    public static TransactionSize count(ClusterClient cluster, PartitionTransaction open) {
         Duration timeout = cluster.timeout();
         TopicPartition partition = open.partition();
         String action = "count the transaction's records in " + partition;
@@ -58,7 +58,7 @@ public record TransactionSize(long records, boolean isExact) {
         }
     }
 
-    private static TransactionSize scan(BrokerProbe leader, OpenTransaction open, long from, Duration timeout)
+    private static TransactionSize scan(BrokerProbe leader, PartitionTransaction open, long from, Duration timeout)
             throws IOException {
         // Group coordinators do not number their batches, so the last one cannot be recognized.
         boolean hasSequences = !Topic.isInternal(open.partition().topic());

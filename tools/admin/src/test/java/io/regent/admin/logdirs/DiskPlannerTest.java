@@ -64,7 +64,7 @@ class DiskPlannerTest {
         for (int round = 0; round < 300; round++) {
             LogDir[] dirs = {dir("a", 0, 0, random.longs(9, 1, 99).toArray()), dir("b", 0, 0), dir("c", 0, 0)};
             var broker = new LogDirs(1, List.of(dirs));
-            for (Move move : DiskPlanner.balance(broker)) {
+            for (DiskMove move : DiskPlanner.balance(broker)) {
                 broker.named(move.from()).replicas().remove(move.partition());
                 broker.named(move.to()).replicas().put(move.partition(), move.bytes());
             }
@@ -89,7 +89,7 @@ class DiskPlannerTest {
         var moving = new TopicPartition("a", 0);
         var b = new LogDir("b", true, Optional.of(new Volume(100 * MB, 70 * MB)), Map.of(), Map.of(moving, 30 * MB));
         var dirs = new LogDirs(1, List.of(dir("a", 100, 10, 45, 45), b));
-        assertThat(DiskPlanner.balance(dirs)).extracting(Move::partition).containsExactly(moving);
+        assertThat(DiskPlanner.balance(dirs)).extracting(DiskMove::partition).containsExactly(moving);
         assertThat(DiskPlanner.missingBytes(dirs, dirs.running())).isZero();
         assertThat(DiskPlanner.missingBytes(
                         dirs,

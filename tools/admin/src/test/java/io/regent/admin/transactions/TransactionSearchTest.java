@@ -3,8 +3,8 @@ package io.regent.admin.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import io.regent.admin.transactions.Verdict.Owner;
-import io.regent.admin.transactions.Verdict.Status;
+import io.regent.admin.transactions.TransactionVerdict.Owner;
+import io.regent.admin.transactions.TransactionVerdict.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class TransactionSearchTest {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
     private static final long PRODUCER = 7;
-    private static final OpenTransaction OPEN = open(10, 2);
+    private static final PartitionTransaction OPEN = open(10, 2);
 
     @Test
     void aTransactionThatEndsOrBeginsDuringTheSearchIsNotJudged() {
@@ -49,13 +49,15 @@ class TransactionSearchTest {
         return Map.of(PRODUCER, new Owner("billing", partitions, OptionalLong.empty()));
     }
 
-    private static List<Status> judge(List<OpenTransaction> after, Map<Long, Owner> owners, boolean areAllIdsKnown) {
+    private static List<Status> judge(
+            List<PartitionTransaction> after, Map<Long, Owner> owners, boolean areAllIdsKnown) {
         return Lists.transform(
-                TransactionSearch.judge(List.of(OPEN), after, owners, areAllIdsKnown, open -> true), Verdict::status);
+                TransactionSearch.judge(List.of(OPEN), after, owners, areAllIdsKnown, open -> true),
+                TransactionVerdict::status);
     }
 
-    private static OpenTransaction open(long startOffset, int lastSequence) {
-        return new OpenTransaction(
+    private static PartitionTransaction open(long startOffset, int lastSequence) {
+        return new PartitionTransaction(
                 PARTITION,
                 new ProducerState(PRODUCER, 0, lastSequence, 0, OptionalInt.empty(), OptionalLong.of(startOffset)));
     }

@@ -11,12 +11,12 @@ import picocli.CommandLine.Spec;
         description = "Back up the cluster's data in ZooKeeper, and restore it to fit the brokers' logs.",
         subcommands = {
             CreateCommand.class,
-            CheckCommand.class,
+            BackupCheckCommand.class,
             BeginCommand.class,
-            LogsCommand.class,
+            BackupLogsCommand.class,
             RestoreCommand.class,
             FinishCommand.class,
-            CancelCommand.class
+            BackupCancelCommand.class
         })
 public final class BackupCommand implements Runnable {
     @Spec

@@ -1,7 +1,7 @@
 package io.regent.cli.check;
 
 import io.regent.admin.check.Check;
-import io.regent.admin.check.Report;
+import io.regent.admin.check.CheckReport;
 import io.regent.cli.common.BrokerArguments;
 import io.regent.common.Printable;
 import io.regent.metadata.Finding.Level;
@@ -33,7 +33,8 @@ public final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter err = spec.commandLine().getErr();
-        Report report = Check.run(arguments.file(), arguments.overrides(), line -> err.println(Printable.of(line)));
+        CheckReport report =
+                Check.run(arguments.file(), arguments.overrides(), line -> err.println(Printable.of(line)));
         spec.commandLine().getOut().println(json ? report.json() : report.text());
         return report.count(Level.ERROR) > 0 ? spec.exitCodeOnExecutionException() : spec.exitCodeOnSuccess();
     }

@@ -12,11 +12,11 @@ import picocli.CommandLine.Spec;
                 "Start a local cluster, and kill and restart its nodes: ZooKeeper and brokers, each in its own process.",
         subcommands = {
             UpCommand.class,
-            StatusCommand.class,
+            ClusterStatusCommand.class,
             KillCommand.class,
             StartCommand.class,
             RestartCommand.class,
-            LogsCommand.class,
+            ClusterLogsCommand.class,
             DownCommand.class
         })
 public final class ClusterCommand implements Runnable {

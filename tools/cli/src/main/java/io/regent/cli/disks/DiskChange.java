@@ -3,9 +3,9 @@ package io.regent.cli.disks;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.logdirs.DiskMove;
 import io.regent.admin.logdirs.LogDirClient;
 import io.regent.admin.logdirs.LogDirs;
-import io.regent.admin.logdirs.Move;
 import io.regent.admin.logdirs.MoveWatch;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
@@ -44,7 +44,7 @@ abstract class DiskChange implements Callable<Integer> {
     private RequestTimeout timeout;
 
     /** @throws CommandFailure if the request cannot be met */
-    abstract List<Move> plan(ClusterClient cluster, LogDirs dirs);
+    abstract List<DiskMove> plan(ClusterClient cluster, LogDirs dirs);
 
     /** The sentence that explains why nothing needs to change. */
     abstract String nothingToDo(LogDirs dirs);
@@ -59,13 +59,13 @@ abstract class DiskChange implements Callable<Integer> {
             if (dirs.all().isEmpty()) {
                 throw new CommandFailure("node " + broker + " is only a controller, and has no log directory");
             }
-            List<Move> moves = plan(cluster, dirs);
+            List<DiskMove> moves = plan(cluster, dirs);
             PartitionChanges changes = new PartitionChanges();
             moves.forEach(move -> changes.add(
                     move.partition(),
                     !dirs.isComplete(move),
                     Document.of("from", move.from()).with("to", move.to()).with("bytes", move.bytes())));
-            List<Move> needed =
+            List<DiskMove> needed =
                     moves.stream().filter(move -> !dirs.isComplete(move)).toList();
             if (needed.isEmpty()) {
                 return changes.print(options, nothingToDo(dirs), dirs.warnings());
@@ -79,7 +79,7 @@ abstract class DiskChange implements Callable<Integer> {
                         "If this broker runs Apache Kafka, restart it afterwards. Until then it neither deletes nor compacts"
                                 + " the records of a replica whose move was cancelled.");
             }
-            if (needed.stream().allMatch(Move::stays)) {
+            if (needed.stream().allMatch(DiskMove::stays)) {
                 return changes.print(
                         options,
                         "Cancellation of " + Units.count(needed.size(), "move") + " on broker " + broker + ":",
@@ -87,7 +87,7 @@ abstract class DiskChange implements Callable<Integer> {
             }
             warnings.addAll(dirs.warnings());
             warnings.add("The old files can keep their space for a minute after a move (log.segment.delete.delay.ms).");
-            long bytes = needed.stream().mapToLong(Move::bytes).sum();
+            long bytes = needed.stream().mapToLong(DiskMove::bytes).sum();
             return changes.print(
                     options,
                     "Move of " + Units.count(needed.size(), "replica") + " with " + Units.bytes(bytes) + " on broker "
@@ -96,20 +96,20 @@ abstract class DiskChange implements Callable<Integer> {
         }
     }
 
-    private void execute(LogDirClient client, List<Move> moves, PartitionChanges changes) {
+    private void execute(LogDirClient client, List<DiskMove> moves, PartitionChanges changes) {
         Map<TopicPartition, String> refused = client.start(broker, moves);
         refused.forEach(changes::fail);
-        List<Move> accepted = moves.stream()
+        List<DiskMove> accepted = moves.stream()
                 .filter(move -> !refused.containsKey(move.partition()))
                 .toList();
         accepted.forEach(move -> changes.set(move.partition(), "status", move.stays() ? "cancelled" : "started"));
-        List<Move> started = accepted.stream().filter(move -> !move.stays()).toList();
+        List<DiskMove> started = accepted.stream().filter(move -> !move.stays()).toList();
         if (waits() && !started.isEmpty()) {
             await(client, started, changes);
         }
     }
 
-    private void await(LogDirClient client, List<Move> moves, PartitionChanges changes) {
+    private void await(LogDirClient client, List<DiskMove> moves, PartitionChanges changes) {
         var destination = client.cluster().destination();
         String list = destination.suggest("disks list --broker " + broker);
         Output output = options.output();
@@ -125,7 +125,7 @@ abstract class DiskChange implements Callable<Integer> {
             // This also replaces the progress line on a terminal.
             output.note("");
         }
-        for (Move move : moves) {
+        for (DiskMove move : moves) {
             if (last.isComplete(move)) {
                 changes.set(move.partition(), "status", "moved");
             } else {

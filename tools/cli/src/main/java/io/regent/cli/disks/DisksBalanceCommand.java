@@ -1,9 +1,9 @@
 package io.regent.cli.disks;
 
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.logdirs.DiskMove;
 import io.regent.admin.logdirs.DiskPlanner;
 import io.regent.admin.logdirs.LogDirs;
-import io.regent.admin.logdirs.Move;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -17,7 +17,7 @@ final class DisksBalanceCommand extends DiskChange {
     private boolean returnsAtOnce;
 
     @Override
-    List<Move> plan(ClusterClient cluster, LogDirs dirs) {
+    List<DiskMove> plan(ClusterClient cluster, LogDirs dirs) {
         return DiskPlanner.balance(dirs);
     }
 

@@ -1,8 +1,8 @@
 package io.regent.cli.disks;
 
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.logdirs.DiskMove;
 import io.regent.admin.logdirs.LogDirs;
-import io.regent.admin.logdirs.Move;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -15,9 +15,9 @@ import picocli.CommandLine.Command;
         })
 final class DisksCancelCommand extends DiskChange {
     @Override
-    List<Move> plan(ClusterClient cluster, LogDirs dirs) {
+    List<DiskMove> plan(ClusterClient cluster, LogDirs dirs) {
         return dirs.running().stream()
-                .map(move -> new Move(move.partition(), move.from(), move.from(), move.bytes()))
+                .map(move -> new DiskMove(move.partition(), move.from(), move.from(), move.bytes()))
                 .toList();
     }
 

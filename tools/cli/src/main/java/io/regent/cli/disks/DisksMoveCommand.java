@@ -3,9 +3,9 @@ package io.regent.cli.disks;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.logdirs.DiskMove;
 import io.regent.admin.logdirs.DiskPlanner;
 import io.regent.admin.logdirs.LogDirs;
-import io.regent.admin.logdirs.Move;
 import io.regent.admin.output.Cells;
 import io.regent.admin.topics.Selection;
 import io.regent.cli.client.SelectionConverter;
@@ -41,15 +41,15 @@ final class DisksMoveCommand extends DiskChange {
     private boolean returnsAtOnce;
 
     @Override
-    List<Move> plan(ClusterClient cluster, LogDirs dirs) {
+    List<DiskMove> plan(ClusterClient cluster, LogDirs dirs) {
         String path = dirs.named(to).path();
         DiskPlanner.requireOnline(dirs);
-        List<Move> moves = Selection.resolve(topics, cluster).keySet().stream()
+        List<DiskMove> moves = Selection.resolve(topics, cluster).keySet().stream()
                 .flatMap(partition -> dirs.move(partition, path).stream())
                 .toList();
         for (Selection selection : topics) {
             List<Integer> held = moves.stream()
-                    .map(Move::partition)
+                    .map(DiskMove::partition)
                     .filter(selection::contains)
                     .map(TopicPartition::partition)
                     .toList();

@@ -3,7 +3,7 @@ package io.regent.cli.maintenance;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
-import io.regent.admin.maintenance.Handover;
+import io.regent.admin.maintenance.RemainingLeaders;
 import io.regent.admin.maintenance.StopVerdict;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.operations.Polling;
@@ -70,7 +70,7 @@ final class EnterCommand implements Callable<Integer> {
             }
             verdict.lines().forEach(output::note);
             ProgressLine progress = new ProgressLine(output);
-            Handover handover = polling.until(
+            RemainingLeaders handover = polling.until(
                     () -> handover(cluster, progress), found -> found.pending().isEmpty());
             // A move may have begun between the check and the mark. The controller begins no unsafe move once it knows
             // the mark.
@@ -97,7 +97,7 @@ final class EnterCommand implements Callable<Integer> {
         }
         List<String> lines = new ArrayList<>(verdict.lines());
         lines.add("Would put " + Output.brokers(brokers.get()) + " into maintenance, and move the leaders away.");
-        dryRun.print(output, lines, document(verdict, false, new Handover(List.of(), List.of())));
+        dryRun.print(output, lines, document(verdict, false, new RemainingLeaders(List.of(), List.of())));
         return Output.exitCode(true);
     }
 
@@ -105,7 +105,7 @@ final class EnterCommand implements Callable<Integer> {
         List<String> lines = new ArrayList<>(verdict.lines());
         lines.add(
                 "Refused; no mark was changed. Try again when the other replicas are in sync, have disk space and are out of maintenance, or give --force.");
-        output.result(lines, document(verdict, false, new Handover(List.of(), List.of())));
+        output.result(lines, document(verdict, false, new RemainingLeaders(List.of(), List.of())));
         return Output.exitCode(false);
     }
 
@@ -130,14 +130,14 @@ final class EnterCommand implements Callable<Integer> {
         return conflicts ? Optional.empty() : Optional.of(verdict);
     }
 
-    private Handover handover(OperatedCluster cluster, ProgressLine progress) {
+    private RemainingLeaders handover(OperatedCluster cluster, ProgressLine progress) {
         ClusterImage image = cluster.imageWithoutSilentBrokers(cluster.read().marks());
         Set<Integer> unmarked =
                 Sets.difference(brokers.get(), image.marks().maintenance().keySet());
         if (!unmarked.isEmpty()) {
             throw new CommandFailure("another command has ended the maintenance of " + Output.brokers(unmarked));
         }
-        Handover handover = Handover.of(brokers.get(), image);
+        RemainingLeaders handover = RemainingLeaders.of(brokers.get(), image);
         if (!handover.pending().isEmpty()) {
             progress.update("Waiting for the controller to move "
                     + Units.count(handover.pending().size(), "leader"));
@@ -145,7 +145,7 @@ final class EnterCommand implements Callable<Integer> {
         return handover;
     }
 
-    private List<String> lines(Handover handover) {
+    private List<String> lines(RemainingLeaders handover) {
         List<String> lines = new ArrayList<>();
         if (handover.pending().isEmpty()) {
             lines.add("In maintenance: " + Output.brokers(brokers.get())
@@ -164,7 +164,7 @@ final class EnterCommand implements Callable<Integer> {
         return lines;
     }
 
-    private static Map<String, Object> document(StopVerdict verdict, boolean isMarked, Handover handover) {
+    private static Map<String, Object> document(StopVerdict verdict, boolean isMarked, RemainingLeaders handover) {
         return verdict.document()
                 .with("marked", isMarked)
                 .with("notMoved", Output.partitions(handover.pending()))

@@ -9,7 +9,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "maintenance",
         description = "Restart brokers safely: check, move their leaders away, and bring them back.",
-        subcommands = {CheckCommand.class, EnterCommand.class, LeaveCommand.class, StatusCommand.class})
+        subcommands = {
+            MaintenanceCheckCommand.class,
+            EnterCommand.class,
+            LeaveCommand.class,
+            MaintenanceStatusCommand.class
+        })
 public final class MaintenanceCommand implements Runnable {
     @Spec
     private CommandSpec spec;

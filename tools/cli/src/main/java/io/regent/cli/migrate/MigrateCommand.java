@@ -10,9 +10,9 @@ import picocli.CommandLine.Spec;
         name = "migrate",
         description = "Move a ZooKeeper-mode cluster to Kafka 4 with one stop, on the same log directories.",
         subcommands = {
-            CheckCommand.class,
+            MigrateCheckCommand.class,
             ExportCommand.class,
-            ApplyCommand.class,
+            MigrateApplyCommand.class,
             UndoCommand.class,
             VerifyCommand.class
         })

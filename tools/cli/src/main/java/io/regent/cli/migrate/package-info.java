@@ -1,6 +1,6 @@
 /**
  * This package defines {@code regent migrate}.
  *
- * <p>Begin with {@code ExportCommand} and {@code ApplyCommand}.
+ * <p>Begin with {@code ExportCommand} and {@code MigrateApplyCommand}.
  */
 package io.regent.cli.migrate;

@@ -175,13 +175,13 @@ public final class ProduceCommand implements Callable<Integer> {
         if (Home.readsFromTerminal()) {
             options.warn("type one record per line; Ctrl-D ends the input");
         }
-        Deliveries deliveries = new Deliveries(options::warn);
+        ProducedLines deliveries = new ProducedLines(options::warn);
         boolean hasReadAll =
                 producer.isPresent() ? write(parser, producer.get(), deliveries) : count(parser, deliveries);
         return report(deliveries, hasReadAll, destination);
     }
 
-    private boolean count(Message.Parser parser, Deliveries deliveries) {
+    private boolean count(Message.Parser parser, ProducedLines deliveries) {
         try {
             return send(parser, (record, callback) -> callback.onCompletion(null, null), deliveries);
         } catch (IOException e) {
@@ -190,7 +190,7 @@ public final class ProduceCommand implements Callable<Integer> {
     }
 
     /** Returns whether all input was read. */
-    private boolean write(Message.Parser parser, Producer<byte[], byte[]> producer, Deliveries deliveries) {
+    private boolean write(Message.Parser parser, Producer<byte[], byte[]> producer, ProducedLines deliveries) {
         BiConsumer<ProducerRecord<byte[], byte[]>, Callback> sink = (record, callback) -> {
             var unused = producer.send(record, callback);
         };
@@ -315,7 +315,7 @@ public final class ProduceCommand implements Callable<Integer> {
      * input was read.
      */
     private boolean send(
-            Message.Parser parser, BiConsumer<ProducerRecord<byte[], byte[]>, Callback> sink, Deliveries deliveries)
+            Message.Parser parser, BiConsumer<ProducerRecord<byte[], byte[]>, Callback> sink, ProducedLines deliveries)
             throws IOException {
         LineReader lines = new LineReader(in, MAX_LINE_BYTES, raw);
         boolean hasFields = fromJson || parseKey || parseHeaders || separator != null;
@@ -352,7 +352,7 @@ public final class ProduceCommand implements Callable<Integer> {
                 .matches("(?s)\u00ff\u00fe.\\x00|\u00fe\u00ff\\x00.");
     }
 
-    private int report(Deliveries deliveries, boolean hasReadAll, Destination destination) {
+    private int report(ProducedLines deliveries, boolean hasReadAll, Destination destination) {
         long written = deliveries.written();
         long notWritten = deliveries.notWritten();
         Optional<String> cause =

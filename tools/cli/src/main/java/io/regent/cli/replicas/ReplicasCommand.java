@@ -11,11 +11,11 @@ import picocli.CommandLine.Spec;
         description = "Balance, drain and re-replicate: plan the moves of replicas, and have the controller make them.",
         subcommands = {
             PlanCommand.class,
-            ApplyCommand.class,
-            StatusCommand.class,
+            ReplicasApplyCommand.class,
+            ReplicasStatusCommand.class,
             PauseCommand.class,
             ResumeCommand.class,
-            CancelCommand.class,
+            ReplicasCancelCommand.class,
             ReleaseCommand.class,
             ElectCommand.class
         })

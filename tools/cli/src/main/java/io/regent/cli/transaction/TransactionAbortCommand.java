@@ -4,11 +4,11 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.JsonValues;
 import io.regent.admin.topics.Selection;
-import io.regent.admin.transactions.OpenTransaction;
+import io.regent.admin.transactions.PartitionTransaction;
 import io.regent.admin.transactions.TransactionReport;
 import io.regent.admin.transactions.TransactionSearch;
 import io.regent.admin.transactions.TransactionSize;
-import io.regent.admin.transactions.Verdict;
+import io.regent.admin.transactions.TransactionVerdict;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.ExecuteOption;
 import io.regent.cli.client.Outcomes;
@@ -63,8 +63,8 @@ final class TransactionAbortCommand implements Callable<Integer> {
             throw new CommandFailure("name one partition, such as " + selection.topic() + ":0");
         }
         try (ClusterClient cluster = options.connect(timeout.get())) {
-            Verdict verdict = abortable(cluster);
-            OpenTransaction open = verdict.transaction();
+            TransactionVerdict verdict = abortable(cluster);
+            PartitionTransaction open = verdict.transaction();
             TransactionSize size = TransactionSize.count(cluster, open);
             if (execute.isGiven()) {
                 abort(cluster, open);
@@ -87,11 +87,11 @@ final class TransactionAbortCommand implements Callable<Integer> {
         }
     }
 
-    private Verdict abortable(ClusterClient cluster) {
+    private TransactionVerdict abortable(ClusterClient cluster) {
         TransactionSearch search =
                 TransactionSearch.run(cluster, Selection.resolve(List.of(selection), cluster), maxTimeout.get());
         search.problems().forEach(options::warn);
-        Verdict verdict = search.verdicts().stream()
+        TransactionVerdict verdict = search.verdicts().stream()
                 .filter(found -> found.transaction().startOffset() == startOffset)
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
@@ -99,18 +99,18 @@ final class TransactionAbortCommand implements Callable<Integer> {
                                 ? "no open transaction starts at offset " + startOffset + "; see: "
                                         + listCommand(cluster)
                                 : "nothing was aborted, since the search for the transaction is incomplete"));
-        if (verdict.status() == Verdict.Status.LIVE) {
+        if (verdict.status() == TransactionVerdict.Status.LIVE) {
             throw new CommandFailure("the transaction of "
                     + verdict.transactionalId().orElseThrow() + " is live, and was not aborted: " + verdict.reason());
         }
-        if (verdict.status() == Verdict.Status.UNKNOWN && !isForced) {
+        if (verdict.status() == TransactionVerdict.Status.UNKNOWN && !isForced) {
             throw new CommandFailure("the transaction may be live, and was not aborted: " + verdict.reason()
                     + "; give --force only if you know that it hangs");
         }
         return verdict;
     }
 
-    private void abort(ClusterClient cluster, OpenTransaction open) {
+    private void abort(ClusterClient cluster, PartitionTransaction open) {
         // Counting takes time, and the marker names no offset: it would also end a newer transaction of this producer.
         if (!abortable(cluster).transaction().equals(open)) {
             throw new CommandFailure("nothing was aborted, since the producer has just written to the partition");

@@ -7,11 +7,11 @@ import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.admin.topics.Selection;
-import io.regent.admin.transactions.OpenTransaction;
+import io.regent.admin.transactions.PartitionTransaction;
 import io.regent.admin.transactions.TransactionReport;
 import io.regent.admin.transactions.TransactionSearch;
+import io.regent.admin.transactions.TransactionVerdict;
 import io.regent.admin.transactions.TransactionalIds;
-import io.regent.admin.transactions.Verdict;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
 import io.regent.cli.client.SelectionConverter;
@@ -81,8 +81,8 @@ final class TransactionListCommand implements Callable<Integer> {
     private int listOpen(ClusterClient cluster) {
         var partitions = topics.isEmpty() ? Selection.all(cluster.topics()) : Selection.resolve(topics, cluster);
         TransactionSearch search = TransactionSearch.run(cluster, partitions, maxTimeout.get());
-        List<Verdict> shown = search.verdicts().stream()
-                .filter(verdict -> !omitsLive || verdict.status() != Verdict.Status.LIVE)
+        List<TransactionVerdict> shown = search.verdicts().stream()
+                .filter(verdict -> !omitsLive || verdict.status() != TransactionVerdict.Status.LIVE)
                 .toList();
         List<String> lines = new ArrayList<>();
         if (!shown.isEmpty()) {
@@ -93,8 +93,8 @@ final class TransactionListCommand implements Callable<Integer> {
                     + (topics.isEmpty() ? " that this user may describe." : " that you have selected."));
         }
         shown.stream()
-                .filter(verdict -> verdict.status() == Verdict.Status.HANGING)
-                .map(Verdict::transaction)
+                .filter(verdict -> verdict.status() == TransactionVerdict.Status.HANGING)
+                .map(TransactionVerdict::transaction)
                 .findFirst()
                 .ifPresent(open -> lines.add("To see what an abort would hide: "
                         + cluster.destination().suggest(abortCommand(open))));
@@ -105,7 +105,7 @@ final class TransactionListCommand implements Callable<Integer> {
                 search.problems());
     }
 
-    private String abortCommand(OpenTransaction open) {
+    private String abortCommand(PartitionTransaction open) {
         return "transaction abort " + open.partition().topic() + ":"
                 + open.partition().partition() + " --start-offset " + open.startOffset()
                 + GivenOptions.of(spec, MaxTimeoutOption.NAME);

@@ -94,12 +94,14 @@ final class AgainstOptions {
         return possible;
     }
 
-    private static Election election(ExternalCluster cluster, StoredMetadata metadata) {
+    private static ElectionMethod election(ExternalCluster cluster, StoredMetadata metadata) {
         if (metadata.isKRaft()) {
-            return Election.KRAFT;
+            return ElectionMethod.KRAFT;
         }
         Map<String, String> settings =
                 DrillClients.settingsOf(cluster.clients(), metadata.controller().brokerId());
-        return new FailureRules(settings, metadata.brokers().size()).isRegent() ? Election.REGENT : Election.ZOOKEEPER;
+        return new FailureRules(settings, metadata.brokers().size()).isRegent()
+                ? ElectionMethod.REGENT
+                : ElectionMethod.ZOOKEEPER;
     }
 }

@@ -4,7 +4,7 @@ import static io.regent.admin.common.CommandFailure.requireWithin;
 
 import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
-import io.regent.lab.bench.ControllerCommand;
+import io.regent.lab.bench.CompareControllerCommand;
 import io.regent.lab.drill.FailoverCommand;
 import io.regent.lab.drill.SystemOptions;
 import io.regent.lab.report.Invocation;
@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             CompareStartCommand.class,
             FailoverCommand.class,
-            ControllerCommand.class,
+            CompareControllerCommand.class,
             TrafficCommand.class,
             CompareGroupsCommand.class
         })
@@ -138,7 +138,7 @@ public final class CompareCommand implements Callable<Integer> {
                 attempt(
                         missing,
                         () -> local.add(SystemTrial.local(
-                                systems.find(name, out), secure, Election.of(name), scenarios, rounds)));
+                                systems.find(name, out), secure, ElectionMethod.of(name), scenarios, rounds)));
             }
         }
         if (!missing.isEmpty()) {

@@ -125,7 +125,7 @@ final class ComparisonReport {
 
     /** A card for each kind of election, headed by the systems that use it. */
     private static Block elections(List<SystemResult> systems) {
-        Map<Election, String> names = new EnumMap<>(Election.class);
+        Map<ElectionMethod, String> names = new EnumMap<>(ElectionMethod.class);
         systems.forEach(system -> names.merge(system.election(), system.name(), (some, next) -> some + ", " + next));
         List<Block.Card> cards = new ArrayList<>();
         names.forEach((election, heading) -> cards.add(new Block.Card(
@@ -167,7 +167,7 @@ final class ComparisonReport {
                 .withPresent("drill", system.drill().map(DrillReport::fields));
     }
 
-    private static Document fields(Election election) {
+    private static Document fields(ElectionMethod election) {
         return Document.of("kind", election.name().toLowerCase(Locale.ROOT))
                 .with("chosen", election.chosen)
                 .with("replaced", election.replaced)

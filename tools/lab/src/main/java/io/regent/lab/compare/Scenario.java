@@ -1,6 +1,6 @@
 package io.regent.lab.compare;
 
-import io.regent.lab.drill.Step;
+import io.regent.lab.drill.DrillStep;
 import io.regent.lab.drill.fault.Faults;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.fault.Victim;
@@ -32,8 +32,8 @@ enum Scenario {
         this.victim = victim;
     }
 
-    Step step(int rounds) {
-        return new Step(Faults.named(fault), victim, rounds, PAUSE_MS, OptionalLong.empty(), false);
+    DrillStep step(int rounds) {
+        return new DrillStep(Faults.named(fault), victim, rounds, PAUSE_MS, OptionalLong.empty(), false);
     }
 
     boolean needsOwnCluster() {

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  */
 record SystemResult(
         String name,
-        Election election,
+        ElectionMethod election,
         Optional<Footprint> footprint,
         List<StoredMetadata> metadata,
         List<Scenario> scenarios,

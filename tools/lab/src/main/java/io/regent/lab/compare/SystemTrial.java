@@ -37,7 +37,7 @@ final class SystemTrial {
     private static final long KB_IN_MB = 1_024;
 
     private final String name;
-    private final Election election;
+    private final ElectionMethod election;
     private final Supplier<ClusterUnderTest> start;
     private final List<Scenario> scenarios;
     private final int rounds;
@@ -46,7 +46,11 @@ final class SystemTrial {
     private Optional<DrillResult> drilled = Optional.empty();
 
     SystemTrial(
-            String name, Election election, Supplier<ClusterUnderTest> start, List<Scenario> scenarios, int rounds) {
+            String name,
+            ElectionMethod election,
+            Supplier<ClusterUnderTest> start,
+            List<Scenario> scenarios,
+            int rounds) {
         this.name = name;
         this.election = election;
         this.start = start;
@@ -56,7 +60,7 @@ final class SystemTrial {
 
     /** On a cluster that it starts on this machine. */
     static SystemTrial local(
-            DrilledSystem system, boolean secure, Election election, List<Scenario> scenarios, int rounds) {
+            DrilledSystem system, boolean secure, ElectionMethod election, List<Scenario> scenarios, int rounds) {
         ClusterShape shape = new ClusterShape(BROKERS, 1, 1, false, false, secure, Map.of(), false);
         return new SystemTrial(
                 system.name() + (secure ? ", secured" : ""),
@@ -68,7 +72,7 @@ final class SystemTrial {
 
     /** Its start, and each round. The seconds are those of two cores; Apache Kafka's are mostly timeouts and starts. */
     List<Progress.Task> tasks() {
-        boolean quick = election == Election.REGENT;
+        boolean quick = election == ElectionMethod.REGENT;
         List<Progress.Task> tasks = new ArrayList<>();
         tasks.add(new Progress.Task(name + ": Start, memory and metadata", scenarios.isEmpty() ? 1 : quick ? 20 : 35));
         eachRound()

@@ -13,7 +13,7 @@ import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.LiveConsumer;
 import io.regent.lab.drill.load.LoadGenerator;
 import io.regent.lab.drill.load.ReadBack;
-import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.RecordAudit;
 import io.regent.lab.drill.load.Verifier;
 import io.regent.lab.drill.load.WriteLedger;
 import io.regent.lab.drill.observe.BrokerView;
@@ -138,7 +138,7 @@ public final class Drill {
             applications.start();
             Optional<GroupVerdict> ofGroups = Optional.empty();
             List<RoundResult> rounds = new ArrayList<>();
-            for (Step step : plan.steps()) {
+            for (DrillStep step : plan.steps()) {
                 for (int number = 1; number <= step.rounds() && mayContinue(rounds, ofGroups); number++) {
                     rounds.add(round(context, step, number));
                     ofGroups = Optional.ofNullable(groups).map(this::checkGroups);
@@ -206,7 +206,7 @@ public final class Drill {
         return verdict;
     }
 
-    private RoundResult round(DrillContext context, Step step, int number) {
+    private RoundResult round(DrillContext context, DrillStep step, int number) {
         BrokerView healthy = awaitHealth(context);
         context.writer().connect(healthy.live().values());
         balance();
@@ -240,14 +240,14 @@ public final class Drill {
         return result;
     }
 
-    private Casualties casualties(Step step, int number, BrokerView before, ActiveController controller) {
+    private Casualties casualties(DrillStep step, int number, BrokerView before, ActiveController controller) {
         BrokerAddress victim = choose(step.victim().in(number), before, controller);
         return step.fault() instanceof TwoKills kills && kills.together()
                 ? Casualties.together(victim, choose(new Victim.Follower(), before, controller))
                 : Casualties.of(victim);
     }
 
-    private RoundResult killSuccessor(DrillContext context, Step step, int number, BrokerAddress dead) {
+    private RoundResult killSuccessor(DrillContext context, DrillStep step, int number, BrokerAddress dead) {
         applications.runWithoutFault(step.pauseMs());
         BrokerView[] last = new BrokerView[1];
         boolean succeeded = waiter.await(() -> {
@@ -269,7 +269,7 @@ public final class Drill {
     /** Creates a round, and shows its heading and what is expected. */
     private DrillRound announce(
             DrillContext context,
-            Step step,
+            DrillStep step,
             int number,
             BrokerView before,
             ActiveController controller,
@@ -386,7 +386,7 @@ public final class Drill {
         view.load(null);
         Optional<TransferVerdict> transferred = transfers.map(running -> running.finish(waiter::await));
         ReadBack readBack = kafka.readBack(this::tick);
-        Verdict verdict = Verifier.verify(ledger.writes(), readBack);
+        RecordAudit verdict = Verifier.verify(ledger.writes(), readBack);
         long inLog = ledger.partitions().stream()
                 .mapToLong(partition -> readBack.distinct(partition.partition()))
                 .sum();

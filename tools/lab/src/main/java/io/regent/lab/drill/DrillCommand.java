@@ -326,7 +326,7 @@ public final class DrillCommand implements Callable<Integer> {
     }
 
     private void checkBootstrap(DrillPlan plan) {
-        List<Fault> faults = plan.steps().stream().map(Step::fault).toList();
+        List<Fault> faults = plan.steps().stream().map(DrillStep::fault).toList();
         for (Fault fault : faults) {
             if (fault.needs().contains(Need.OWN_CLUSTER)) {
                 throw new CommandFailure("--fault " + fault.name()
@@ -347,7 +347,7 @@ public final class DrillCommand implements Callable<Integer> {
             throw new CommandFailure(
                     "--kafka-home, --mode, --override and --zookeepers cannot be used with --bootstrap");
         }
-        int rounds = plan.steps().stream().mapToInt(Step::rounds).sum();
+        int rounds = plan.steps().stream().mapToInt(DrillStep::rounds).sum();
         if (kills && rounds > 1 && restartCommand == null) {
             throw new CommandFailure(
                     "--kills above 1 requires --restart-command: otherwise the cluster runs out of brokers");

@@ -71,8 +71,8 @@ record DrillFile(String name, List<DrillLine> lines) {
      * @param common the options for all faults
      * @throws CommandFailure with each wrong line, or if there is no fault
      */
-    List<Step> steps(FaultOptions common) {
-        List<Step> steps = new ArrayList<>();
+    List<DrillStep> steps(FaultOptions common) {
+        List<DrillStep> steps = new ArrayList<>();
         checkEach(line -> {
             if (!line.hasOnlyOptions()) {
                 steps.add(PlannedFault.parse(line.words(), common));

@@ -185,7 +185,7 @@ final class DrillOptions {
         if (isCrowded()) {
             fault.setDefaultPause(CROWDED_PAUSE);
         }
-        List<Step> steps =
+        List<DrillStep> steps =
                 file.isEmpty() ? List.of(fault.step(kills, fault)) : file.get().steps(fault);
         return new DrillPlan(steps, patience.toMillis());
     }
@@ -231,7 +231,7 @@ final class DrillOptions {
             past.requireFiles(replicationFactor, size, system.getMaxFileDescriptorCount());
         }
         plan.steps().forEach(step -> requireWithin("--victims", step.fault().victims(), 1, size));
-        for (Step step : plan.steps()) {
+        for (DrillStep step : plan.steps()) {
             if (step.victim() instanceof Victim.Broker victim && (victim.id() < 1 || victim.id() > size)) {
                 throw new CommandFailure("--victim " + victim.id()
                         + " is not a broker of the temporary cluster, whose ids are 1 to " + size);
@@ -309,7 +309,7 @@ final class DrillOptions {
         if (times != null && servers == 1) {
             throw new CommandFailure("--zookeeper-times needs an ensemble: use --zookeepers " + ENSEMBLE);
         }
-        for (Step step : plan.steps()) {
+        for (DrillStep step : plan.steps()) {
             String option = "--fault " + step.fault().name();
             if (step.fault().needs().contains(Need.ENSEMBLE) && servers < ENSEMBLE) {
                 throw new CommandFailure(option + " needs an ensemble: use --zookeepers " + ENSEMBLE);
@@ -382,7 +382,7 @@ final class DrillOptions {
 
     /** @throws CommandFailure when a fault or an option needs a ZooKeeper, which KRaft mode does not have */
     void requireNoZooKeeper(DrillPlan plan) {
-        for (Step step : plan.steps()) {
+        for (DrillStep step : plan.steps()) {
             if (step.fault().needs().contains(Need.ZOOKEEPER)) {
                 throw new CommandFailure(
                         "--fault " + step.fault().name() + " needs ZooKeeper and cannot be used in KRaft mode");
@@ -406,7 +406,7 @@ final class DrillOptions {
 
     private static Optional<String> optionThatNeeds(DrillPlan plan, Need need) {
         return plan.steps().stream()
-                .map(Step::fault)
+                .map(DrillStep::fault)
                 .filter(fault -> fault.needs().contains(need))
                 .map(fault -> "--fault " + fault.name())
                 .findFirst();
@@ -454,7 +454,7 @@ final class DrillOptions {
     }
 
     /** A measured wait includes the time between two records, so the light load alone would use up a short limit. */
-    private static boolean hasShortLimit(Step step) {
+    private static boolean hasShortLimit(DrillStep step) {
         return step.expectedMs().isPresent()
                 ? step.expectedMs().getAsLong() <= SHORT_LIMIT_MS
                 : FAULTS_WITH_SHORT_LIMITS.contains(step.fault().name());

@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
  * @param steps the faults, in order
  * @param timeoutMs the longest wait for the cluster to recover before the drill gives up
  */
-public record DrillPlan(List<Step> steps, long timeoutMs) {
+public record DrillPlan(List<DrillStep> steps, long timeoutMs) {
     /** Before each fourth round of each step, the first one included, one of the victim's log directories fails. */
     DrillPlan withFailingDisks() {
-        return new DrillPlan(steps.stream().map(Step::withFailingDisks).toList(), timeoutMs);
+        return new DrillPlan(steps.stream().map(DrillStep::withFailingDisks).toList(), timeoutMs);
     }
 
     /** Such as "kill (3 times), stop". */

@@ -50,7 +50,7 @@ final class DrillRound implements Scene {
     private static final int MAX_STARTS = 30;
 
     private final DrillContext context;
-    private final Step step;
+    private final DrillStep step;
     private final int number;
     private final BrokerView before;
     private final Casualties casualties;
@@ -70,7 +70,7 @@ final class DrillRound implements Scene {
      */
     DrillRound(
             DrillContext context,
-            Step step,
+            DrillStep step,
             int number,
             BrokerView before,
             ActiveController controller,

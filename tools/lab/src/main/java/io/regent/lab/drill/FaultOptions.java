@@ -119,7 +119,7 @@ final class FaultOptions {
      * @param common the options for all faults of a file, or these same ones
      * @throws CommandFailure naming the wrong option
      */
-    Step step(Integer rounds, FaultOptions common) {
+    DrillStep step(Integer rounds, FaultOptions common) {
         Fault kind = fault(common);
         if (victim != null && !kind.needs().contains(Need.VICTIM)) {
             throw new CommandFailure(
@@ -140,7 +140,7 @@ final class FaultOptions {
             throw new CommandFailure("--victim " + first(victim, common.victim, "")
                     + " requires --fault host or zone, not " + kind.name());
         }
-        return new Step(
+        return new DrillStep(
                 kind,
                 whom,
                 times,

@@ -28,7 +28,7 @@ final class PlannedFault {
      * @param common the options for all faults of the file
      * @throws CommandFailure naming what is wrong
      */
-    static Step parse(List<String> words, FaultOptions common) {
+    static DrillStep parse(List<String> words, FaultOptions common) {
         PlannedFault line = of(words);
         return line.options.step(line.rounds, common);
     }

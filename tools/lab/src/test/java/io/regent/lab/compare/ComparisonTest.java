@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ComparisonTest {
-    private static final SystemResult REGENT = SampleComparison.system("Regent", Election.REGENT, 250, 0);
+    private static final SystemResult REGENT = SampleComparison.system("Regent", ElectionMethod.REGENT, 250, 0);
 
     private static final Invocation INVOCATION = Invocation.of(List.of());
 
@@ -34,13 +34,13 @@ class ComparisonTest {
     @Test
     void programsThatReadTheJsonFindEveryField() throws IOException {
         List<Scenario> all = List.of(Scenario.values());
-        SystemResult kraft = SampleComparison.system("KRaft", Election.KRAFT, 250, 0);
+        SystemResult kraft = SampleComparison.system("KRaft", ElectionMethod.KRAFT, 250, 0);
         RoundResult[] rounds =
                 all.stream().map(scenario -> SampleDrills.kill(99_000, 2)).toArray(RoundResult[]::new);
         DrillResult lossy = SampleDrills.drill("KRaft", 1, rounds);
         SystemResult system = new SystemResult(
                 "KRaft",
-                Election.KRAFT,
+                ElectionMethod.KRAFT,
                 kraft.footprint(),
                 kraft.metadata(),
                 all,
@@ -60,7 +60,8 @@ class ComparisonTest {
 
     @Test
     void systemsStandSideBySideWithTheMediansOfEachDrill() {
-        assertThat(cells(SampleComparison.of(REGENT, SampleComparison.system("KRaft", Election.KRAFT, 11_200, 0))))
+        assertThat(cells(
+                        SampleComparison.of(REGENT, SampleComparison.system("KRaft", ElectionMethod.KRAFT, 11_200, 0))))
                 .containsSubsequence(
                         "Stored in|ZooKeeper|__cluster_metadata",
                         "Controller epoch|1 → 5|1 → 5",
@@ -81,10 +82,10 @@ class ComparisonTest {
 
     @Test
     void aLossFailsItAndSlownessDoesNot() {
-        assertThat(SampleComparison.of(SampleComparison.system("slow", Election.KRAFT, 99_000, 0))
+        assertThat(SampleComparison.of(SampleComparison.system("slow", ElectionMethod.KRAFT, 99_000, 0))
                         .passed())
                 .isTrue();
-        assertThat(SampleComparison.of(REGENT, SampleComparison.system("lossy", Election.KRAFT, 250, 1))
+        assertThat(SampleComparison.of(REGENT, SampleComparison.system("lossy", ElectionMethod.KRAFT, 250, 1))
                         .passed())
                 .isFalse();
     }
@@ -93,7 +94,7 @@ class ComparisonTest {
     void aSystemThatDoesNotStartIsReportedBesideTheOthers() {
         SystemResult broken = new SystemTrial(
                         "KRaft",
-                        Election.KRAFT,
+                        ElectionMethod.KRAFT,
                         () -> {
                             throw new CommandFailure("broker 1 did not start");
                         },

@@ -20,9 +20,9 @@ public final class SampleComparison {
     private SampleComparison() {}
 
     /** Two rounds of each scenario: the kills take 20 ms more and less than this time, the hangs 2 and 3 seconds. */
-    static SystemResult system(String name, Election election, long killMs, long lost) {
+    static SystemResult system(String name, ElectionMethod election, long killMs, long lost) {
         SortedMap<Integer, Long> voters =
-                new TreeMap<>(election == Election.KRAFT ? Map.of(1, 70L, 2, 71L, 3, 71L) : Map.of());
+                new TreeMap<>(election == ElectionMethod.KRAFT ? Map.of(1, 70L, 2, 71L, 3, 71L) : Map.of());
         RoundResult[] rounds = LongStream.of(killMs + 20, killMs - 20, 2_000, 3_000)
                 .mapToObj(ms -> SampleDrills.kill(ms, 2))
                 .toArray(RoundResult[]::new);
@@ -47,9 +47,9 @@ public final class SampleComparison {
     /** Writes that of three systems, of which the first has this name. */
     public static void write(String name, ReportFiles files, Invocation invocation) {
         Comparison comparison = of(
-                system(name, Election.REGENT, 250, 0),
-                system("Kafka 3.9.2 ZooKeeper", Election.ZOOKEEPER, 15_104, 0),
-                system("Kafka 4.4.0 KRaft", Election.KRAFT, 11_200, 0));
+                system(name, ElectionMethod.REGENT, 250, 0),
+                system("Kafka 3.9.2 ZooKeeper", ElectionMethod.ZOOKEEPER, 15_104, 0),
+                system("Kafka 4.4.0 KRaft", ElectionMethod.KRAFT, 11_200, 0));
         files.write(ComparisonReport.of(comparison, invocation), invocation);
     }
 }

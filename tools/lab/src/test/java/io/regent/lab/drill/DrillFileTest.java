@@ -49,11 +49,11 @@ class DrillFileTest {
 
     @Test
     void aLineSaysAllOfOneFault() {
-        Step step = PlannedFault.parse(
+        DrillStep step = PlannedFault.parse(
                 List.of("hang", "--victim", "leader", "--kills", "3", "--pause", "1", "--expect", "2500"), common);
         assertThat(step)
-                .isEqualTo(
-                        new Step(Faults.named("hang"), new Victim.Leader(), 3, 1_000, OptionalLong.of(2_500), false));
+                .isEqualTo(new DrillStep(
+                        Faults.named("hang"), new Victim.Leader(), 3, 1_000, OptionalLong.of(2_500), false));
     }
 
     @Test

@@ -24,8 +24,8 @@ class DrillTimesTest {
 
         DrillPlan plan = options.plan(1, Optional.empty());
 
-        Step step =
-                new Step(new PowerCut(1, 2_000, 1), new Victim.Controller(), 1, 90_000, OptionalLong.of(1_500), false);
+        DrillStep step = new DrillStep(
+                new PowerCut(1, 2_000, 1), new Victim.Controller(), 1, 90_000, OptionalLong.of(1_500), false);
         assertThat(plan).usingRecursiveComparison().isEqualTo(new DrillPlan(List.of(step), 120_000));
     }
 }

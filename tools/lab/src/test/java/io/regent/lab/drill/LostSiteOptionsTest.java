@@ -46,11 +46,11 @@ class LostSiteOptionsTest {
 
     @Test
     void theMeansOfAWholeFileApplyOnlyToTheFaultsThatHaveThem() {
-        List<Step> steps = DrillFile.parse(List.of("host", "restart", "restart --by Probe"), "mixed.drill")
+        List<DrillStep> steps = DrillFile.parse(List.of("host", "restart", "restart --by Probe"), "mixed.drill")
                 .steps(CommandLine.populateCommand(new FaultOptions(), "--by=cut"));
 
         assertThat(steps)
-                .extracting(Step::fault)
+                .extracting(DrillStep::fault)
                 .containsExactly(
                         new LostSite(LostSite.Extent.host, Means.cut),
                         new RollingRestart(Means.election),
@@ -59,7 +59,7 @@ class LostSiteOptionsTest {
 
     @Test
     void aLineOfADrillFileNamesTheMeansAndTheRoles() {
-        Step step = DrillFile.parse(List.of("Host --by CUT --victim ZooKeeper-Leader"), "hosts.drill")
+        DrillStep step = DrillFile.parse(List.of("Host --by CUT --victim ZooKeeper-Leader"), "hosts.drill")
                 .steps(new FaultOptions())
                 .getFirst();
 

@@ -66,7 +66,7 @@ class PromisedDrillFilesTest {
         return lines;
     }
 
-    private static String describe(Step step) {
+    private static String describe(DrillStep step) {
         String victim = Stream.of(
                         "controller",
                         "leader",

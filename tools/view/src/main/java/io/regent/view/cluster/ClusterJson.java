@@ -136,7 +136,7 @@ public final class ClusterJson implements AutoCloseable {
                 .with("health", healthOfAll())
                 .with("brokers", brokers.values())
                 .with("partitions", partitions(overview, query))
-                .with("reassignments", JsonFields.objects(moving.join(), move -> ReassignmentsJson.of(move, now)))
+                .with("reassignments", RouteFields.objects(moving.join(), move -> ReassignmentsJson.of(move, now)))
                 .with(OperationsJson.of(operations, rates.join()))
                 .with("transactions", open.join().map(TransactionsJson::of))
                 .with("groups", groups.summary())

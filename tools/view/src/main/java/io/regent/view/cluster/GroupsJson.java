@@ -52,7 +52,7 @@ public final class GroupsJson {
                 .with("total", known.map(List::size))
                 .with("lag", groups.map(Groups::lag))
                 .with("uncommittedPartitions", groups.map(Groups::uncommittedPartitions))
-                .with(JsonFields.page(matching, query, GroupsJson::row));
+                .with(RouteFields.page(matching, query, GroupsJson::row));
     }
 
     /** Writes one group with its members and partitions, if it is found. */
@@ -67,8 +67,8 @@ public final class GroupsJson {
         Optional<Group.Details> details = group.get().details();
         head(sample)
                 .with(row(group.get()))
-                .with("memberRows", JsonFields.objects(details.map(Group.Details::members), GroupsJson::member))
-                .with(JsonFields.page(
+                .with("memberRows", RouteFields.objects(details.map(Group.Details::members), GroupsJson::member))
+                .with(RouteFields.page(
                         details.map(Group.Details::positions), query, each -> GroupReport.position(each, "committed")))
                 .writeTo(out);
         return Lookup.FOUND;
@@ -76,7 +76,7 @@ public final class GroupsJson {
 
     private static Document head(Optional<Reading.Sample<Groups>> sample) {
         List<String> problems = sample.map(found -> found.value().problems()).orElse(NOT_READ);
-        return JsonFields.times(sample).with("complete", problems.isEmpty()).with("problems", problems);
+        return RouteFields.times(sample).with("complete", problems.isEmpty()).with("problems", problems);
     }
 
     private static Document row(Group group) {

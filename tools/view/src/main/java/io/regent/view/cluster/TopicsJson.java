@@ -62,7 +62,7 @@ public final class TopicsJson {
         var sample = readings.logs().get();
         head(sample)
                 .with("total", overview.map(now -> now.topics().size()))
-                .with(JsonFields.page(
+                .with(RouteFields.page(
                         matching, query, health -> row(health, logs(sample).of(health.topic()))))
                 .writeTo(out);
     }
@@ -84,8 +84,8 @@ public final class TopicsJson {
         var sorted = settings.join().map(found -> List.copyOf(new TreeMap<>(found).entrySet()));
         head(sample)
                 .with(row(TopicHealth.of(overview.get(), topic.get(), rows), logs))
-                .with("settings", JsonFields.objects(sorted, TopicsJson::setting))
-                .with(JsonFields.page(Optional.of(rows), query, row -> partition(row, logs)))
+                .with("settings", RouteFields.objects(sorted, TopicsJson::setting))
+                .with(RouteFields.page(Optional.of(rows), query, row -> partition(row, logs)))
                 .writeTo(out);
         return Lookup.FOUND;
     }
@@ -107,7 +107,7 @@ public final class TopicsJson {
                 overview().map(now -> List.copyOf(now.brokers().keySet()));
         var sample = readings.logs().get();
         head(sample)
-                .with("brokers", JsonFields.objects(brokers, id -> disks(id, logs(sample))))
+                .with("brokers", RouteFields.objects(brokers, id -> disks(id, logs(sample))))
                 .writeTo(out);
     }
 
@@ -115,7 +115,7 @@ public final class TopicsJson {
         return Document.of("id", id)
                 .with(
                         "dirs",
-                        JsonFields.objects(Optional.ofNullable(logs.disks().get(id)), TopicsJson::directory));
+                        RouteFields.objects(Optional.ofNullable(logs.disks().get(id)), TopicsJson::directory));
     }
 
     private static Logs logs(Optional<Reading.Sample<Logs>> sample) {
@@ -123,7 +123,7 @@ public final class TopicsJson {
     }
 
     private static Document head(Optional<Reading.Sample<Logs>> sample) {
-        return JsonFields.times(sample).with("problems", logs(sample).problems());
+        return RouteFields.times(sample).with("problems", logs(sample).problems());
     }
 
     private static Optional<Double> rounded(double rate) {

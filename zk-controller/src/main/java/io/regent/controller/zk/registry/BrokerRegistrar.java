@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * new broker epoch, the czxid of the znode (KIP-380).
  *
  * <p>Each event leads to a check, which reads the registration and writes it if necessary. {@link RegistrarState} has
- * the states, and {@link Succession} decides what follows if another process has held the id. This class is
+ * the states, and {@link BrokerIdTakeover} decides what follows if another process has held the id. This class is
  * thread-safe, and does its work on the session's thread.
  */
 public final class BrokerRegistrar implements ZkSession.Listener {
@@ -59,7 +59,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     private final ZkSession session;
     private final Listener listener;
     private final RegistrationZnodes znodes;
-    private final Succession takeover;
+    private final BrokerIdTakeover takeover;
     private final CompletableFuture<Long> firstEpoch = new CompletableFuture<>();
 
     /**
@@ -100,7 +100,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         this.session = session;
         this.listener = listener;
         this.znodes = new RegistrationZnodes(parent, evidence);
-        this.takeover = new Succession(parent, evidence, session.thread(), sessionExpiryMs);
+        this.takeover = new BrokerIdTakeover(parent, evidence, session.thread(), sessionExpiryMs);
     }
 
     /**
@@ -261,18 +261,18 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         }
     }
 
-    private void follow(ZkHandle handle, Found found, Succession.Verdict verdict) {
+    private void follow(ZkHandle handle, Found found, BrokerIdTakeover.Verdict verdict) {
         if (state instanceof Stopped) {
             return;
         }
-        if (verdict instanceof Succession.Verdict.Free) {
+        if (verdict instanceof BrokerIdTakeover.Verdict.Free) {
             ownSessions.add(handle.sessionId());
             continueAfter(handle, znodes.create(handle, wanted, tag(), found), czxid -> succeeded(handle, czxid));
             return;
         }
         boolean mustRepeat = state.mustRepeat();
         state = state.checkFailed();
-        if (verdict instanceof Succession.Verdict.Taken(String reason)) {
+        if (verdict instanceof BrokerIdTakeover.Verdict.Taken(String reason)) {
             if (firstEpoch.completeExceptionally(new IllegalStateException(reason))) {
                 state = new Stopped();
                 return;

@@ -2,8 +2,8 @@
  * This package implements a node's side of the membership protocol, which the simulator tests together with the
  * controller's side.
  *
- * <p>Begin with {@code BrokerRegistrar}, which keeps a broker or a controller-only node registered. {@code Succession}
- * decides when a process may take over an id, and {@code WriteFence} stops a broker that may have been replaced as a
- * leader.
+ * <p>Begin with {@code BrokerRegistrar}, which keeps a broker or a controller-only node registered.
+ * {@code BrokerIdTakeover} decides when a process may take over an id, and {@code WriteFence} stops a broker that may
+ * have been replaced as a leader.
  */
 package io.regent.controller.zk.registry;

@@ -21,7 +21,7 @@ final class DrainRun {
     /**
      * Moves to a killed broker wait for it, so the ballast must last longer than both restarts, also on a slow machine.
      */
-    static final long BYTES_PER_SECOND = Ballast.BYTES / 45;
+    static final long BYTES_PER_SECOND = FillerTopic.BYTES / 45;
 
     /**
      * Each tenth of the ballast has the drill's timeout to itself, so a short timeout does not end a drain that
@@ -55,7 +55,7 @@ final class DrainRun {
     }
 
     void run() {
-        Ballast ballast = new Ballast(scene.cluster().clients(), scene.topic() + "-ballast");
+        FillerTopic ballast = new FillerTopic(scene.cluster().clients(), scene.topic() + "-ballast");
         ballast.create(admin, drained);
         DrainOutcome outcome;
         try (DrainWatch watch = new DrainWatch(admin, brokers)) {
@@ -105,7 +105,7 @@ final class DrainRun {
     private int follow(DrainWatch watch, PlanEnd end) {
         int kills = 0;
         for (int tenth = 1; tenth < TENTHS; tenth++) {
-            long bytes = Ballast.BYTES * tenth / TENTHS;
+            long bytes = FillerTopic.BYTES * tenth / TENTHS;
             if (!await(() -> end.nanos().isPresent() || watch.busiest().bytes() >= bytes)
                     || end.nanos().isPresent()) {
                 return kills;
@@ -116,7 +116,7 @@ final class DrainRun {
                         Stage.KILLED,
                         controller,
                         scene.cluster().kill(controller) + ", the controller, after "
-                                + 100 * watch.busiest().bytes() / Ballast.BYTES + " % of the copying");
+                                + 100 * watch.busiest().bytes() / FillerTopic.BYTES + " % of the copying");
                 kills++;
                 if (!scene.awaitDeclaredDead(controller) || !scene.startAgain(controller)) {
                     return kills;
@@ -141,7 +141,7 @@ final class DrainRun {
     }
 
     /** Later faults need replicas on every broker. */
-    private void refill(Ballast ballast) {
+    private void refill(FillerTopic ballast) {
         commands.release(drained);
         await(() -> ballast.isGone(admin));
         PlanHead plan = commands.start(Set.of(), PlanHead.DEFAULT_BYTES_PER_SECOND);

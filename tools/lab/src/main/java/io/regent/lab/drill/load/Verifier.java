@@ -14,7 +14,7 @@ public final class Verifier {
 
     private Verifier() {}
 
-    public static Verdict verify(List<PartitionWrites> writes, ReadBack readBack) {
+    public static RecordAudit verify(List<PartitionWrites> writes, ReadBack readBack) {
         long sent = 0;
         long acknowledged = 0;
         long unknownPresent = 0;
@@ -44,9 +44,9 @@ public final class Verifier {
                 }
             }
         }
-        return new Verdict(
+        return new RecordAudit(
                 acknowledged,
-                new Verdict.Unknown(sent - acknowledged, unknownPresent),
+                new RecordAudit.Unknown(sent - acknowledged, unknownPresent),
                 lost,
                 lostByAllReplicas,
                 duplicated,

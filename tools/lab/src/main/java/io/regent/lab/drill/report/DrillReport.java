@@ -5,7 +5,7 @@ import static io.regent.lab.report.Html.tag;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Document;
 import io.regent.lab.drill.load.DrillWorkload;
-import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.RecordAudit;
 import io.regent.lab.drill.transfer.TransferLoad;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.group.DrilledGroups;
@@ -37,7 +37,7 @@ public final class DrillReport {
             new Row<>("medianGapMs", "Longest wait, median of the rounds", drill -> time(drill.medianGapNanos())));
 
     public static final List<Row<DrillResult>> RECORDS = List.of(
-            count("acknowledged", "Records acknowledged", Verdict::acknowledged, false),
+            count("acknowledged", "Records acknowledged", RecordAudit::acknowledged, false),
             new Row<>("consumed", "Records consumed by the group", drill -> Cell.count(drill.consumed())),
             count(
                     "unknown",
@@ -49,11 +49,11 @@ public final class DrillReport {
                     "Not acknowledged, but in the log",
                     verdict -> verdict.unknown().present(),
                     false),
-            count("lost", "Records lost", Verdict::lost, true),
-            count("lostByAllReplicas", "Lost by all replicas in a power cut", Verdict::lostByAllReplicas, false),
-            count("duplicated", "Records duplicated", Verdict::duplicated, true),
-            count("reordered", "Records reordered", Verdict::reordered, true),
-            count("foreign", "Records not written by this drill", Verdict::foreign, true));
+            count("lost", "Records lost", RecordAudit::lost, true),
+            count("lostByAllReplicas", "Lost by all replicas in a power cut", RecordAudit::lostByAllReplicas, false),
+            count("duplicated", "Records duplicated", RecordAudit::duplicated, true),
+            count("reordered", "Records reordered", RecordAudit::reordered, true),
+            count("foreign", "Records not written by this drill", RecordAudit::foreign, true));
 
     static final List<Row<TransferVerdict>> TRANSACTIONS = AuditFigure.OF_TRANSFERS.stream()
             .map(figure -> row(figure, TransferVerdict::get))
@@ -69,7 +69,8 @@ public final class DrillReport {
         return Cell.of(Numbers.toMs(nanos), Numbers.ms(TimeUnit.NANOSECONDS.toMillis(nanos)));
     }
 
-    private static Row<DrillResult> count(String key, String label, ToLongFunction<Verdict> count, boolean mustBeZero) {
+    private static Row<DrillResult> count(
+            String key, String label, ToLongFunction<RecordAudit> count, boolean mustBeZero) {
         return new Row<>(key, label, drill -> Cell.count(count.applyAsLong(drill.verdict()), mustBeZero));
     }
 

@@ -2,7 +2,7 @@ package io.regent.lab.drill.report;
 
 import io.regent.lab.drill.application.ApplicationResult;
 import io.regent.lab.drill.load.DrillWorkload;
-import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.RecordAudit;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.group.GroupVerdict;
 import java.util.List;
@@ -28,7 +28,7 @@ public record DrillResult(
         DrillWorkload workload,
         List<RoundResult> rounds,
         List<Long> longestGapsNanos,
-        Verdict verdict,
+        RecordAudit verdict,
         long consumed,
         Optional<TransferVerdict> transfers,
         Optional<GroupVerdict> groups,

@@ -1,6 +1,6 @@
 package io.regent.lab.drill.report;
 
-import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.RecordAudit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -62,7 +62,7 @@ public final class DrillText {
         return "Nothing acknowledged was lost.";
     }
 
-    private static String causeOfLoss(Verdict verdict) {
+    private static String causeOfLoss(RecordAudit verdict) {
         long destroyed = verdict.lostByAllReplicas();
         if (destroyed == 0) {
             return "";

@@ -77,7 +77,7 @@ final class LocalNodes implements OwnNodes {
     @Override
     public boolean passesProbe(BrokerAddress broker) {
         NodeName node = NodeName.broker(broker.id());
-        return runs(broker) && InSyncProbe.passes(cluster.files().properties(node), cluster.pidOf(node));
+        return runs(broker) && ProbedLauncher.passes(cluster.files().properties(node), cluster.pidOf(node));
     }
 
     @Override

@@ -138,7 +138,7 @@ public final class OwnCluster implements ClusterUnderTest {
         Optional<SlowDisks> slowDisks =
                 shape.slowDisks() ? Optional.of(new SlowDisks(directory.path())) : Optional.empty();
         NodeLauncher slowed = slowDisks.map(disks -> disks.addTo(launcher)).orElse(launcher);
-        NodeLauncher bound = new BoundLauncher(shape.probes() ? new InSyncProbe(slowed) : slowed);
+        NodeLauncher bound = new BoundLauncher(shape.probes() ? new ProbedLauncher(slowed) : slowed);
         NodeLauncher used = shape.smallDisk() ? new SmallDisk(bound, "data-2") : bound;
         return new OwnCluster(
                 network.map(own -> own.cluster(files, used, state))

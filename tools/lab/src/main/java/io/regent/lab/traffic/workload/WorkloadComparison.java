@@ -169,7 +169,7 @@ public final class WorkloadComparison {
                 Supplier<Load> loads = () -> workload.kind.isTool()
                         ? new ToolLoad(cluster, workload, plan.tools.get())
                         : BrokerLoad.open(cluster, workload);
-                try (Trial trial = new Trial(workload, new Servers(cluster.brokerPids()), loads)) {
+                try (WorkloadTrial trial = new WorkloadTrial(workload, new Servers(cluster.brokerPids()), loads)) {
                     left = left.minus(trial.warmUp(limit, i == 0));
                     addFigures(workload, system.name(), () -> trial.measure(plan.time));
                     if (remaining > 1) {
@@ -191,7 +191,7 @@ public final class WorkloadComparison {
 
     private void measureFloor(Workload workload) {
         try (Floor floor = new Floor(workload);
-                Trial trial = new Trial(workload, floor.servers(), () -> floor.open(workload.writes))) {
+                WorkloadTrial trial = new WorkloadTrial(workload, floor.servers(), () -> floor.open(workload.writes))) {
             trial.warmUp(Collections.min(List.of(plan.warmUp, FLOOR_WARM_UP)), false);
             addFigures(
                     workload,

@@ -29,15 +29,15 @@ class VerifierTest {
     void whatWasAcknowledgedAndIsThereIsFine() {
         inLog(0, 0, 1, 2);
         inLog(1, 0);
-        Verdict verdict = Verifier.verify(List.of(writes(0, 3, 0, 1, 2), writes(1, 1, 0)), log);
-        assertThat(verdict).isEqualTo(new Verdict(4, new Verdict.Unknown(0, 0), 0, 0, 0, 0, 0, List.of()));
+        RecordAudit verdict = Verifier.verify(List.of(writes(0, 3, 0, 1, 2), writes(1, 1, 0)), log);
+        assertThat(verdict).isEqualTo(new RecordAudit(4, new RecordAudit.Unknown(0, 0), 0, 0, 0, 0, 0, List.of()));
         assertThat(verdict.nothingLost()).isTrue();
     }
 
     @Test
     void anAcknowledgedRecordThatIsNotThereIsLost() {
         inLog(3, 0);
-        Verdict verdict = Verifier.verify(List.of(writes(3, 2, 0, 1)), log);
+        RecordAudit verdict = Verifier.verify(List.of(writes(3, 2, 0, 1)), log);
         assertThat(verdict.lost()).isEqualTo(1);
         assertThat(verdict.lostSamples()).containsExactly("record 1 of partition 3");
         assertThat(verdict.nothingLost()).isFalse();
@@ -49,7 +49,7 @@ class VerifierTest {
         PartitionWrites writes = writes(0, 4, 0, 1, 2);
         writes.destroyed().set(0);
         writes.destroyed().set(2, 4);
-        Verdict verdict = Verifier.verify(List.of(writes), log);
+        RecordAudit verdict = Verifier.verify(List.of(writes), log);
         assertThat(verdict.lost()).isEqualTo(2);
         assertThat(verdict.lostByAllReplicas()).isEqualTo(1);
         assertThat(verdict.lostSamples()).containsExactly("record 1 of partition 0");
@@ -58,16 +58,16 @@ class VerifierTest {
     @Test
     void aRecordWithoutAnAcknowledgementIsNeitherLostNorADuplicate() {
         inLog(0, 0, 2);
-        Verdict verdict = Verifier.verify(List.of(writes(0, 3, 0)), log);
+        RecordAudit verdict = Verifier.verify(List.of(writes(0, 3, 0)), log);
         assertThat(verdict.lost()).isZero();
         assertThat(verdict.duplicated()).isZero();
-        assertThat(verdict.unknown()).isEqualTo(new Verdict.Unknown(2, 1));
+        assertThat(verdict.unknown()).isEqualTo(new RecordAudit.Unknown(2, 1));
     }
 
     @Test
     void everyCopyBeyondTheFirstIsADuplicateAcknowledgedOrNot() {
         inLog(0, 0, 0, 0, 1, 1);
-        Verdict verdict = Verifier.verify(List.of(writes(0, 2, 0)), log);
+        RecordAudit verdict = Verifier.verify(List.of(writes(0, 2, 0)), log);
         assertThat(verdict.duplicated()).isEqualTo(3);
     }
 
@@ -94,7 +94,7 @@ class VerifierTest {
         log.found(0, new byte[] {1});
         log.found(0, null);
         inLog(0, 0);
-        Verdict verdict = Verifier.verify(List.of(writes(0, 1, 0)), log);
+        RecordAudit verdict = Verifier.verify(List.of(writes(0, 1, 0)), log);
         assertThat(verdict.foreign()).isEqualTo(4);
         assertThat(verdict.lost()).isZero();
     }
@@ -103,7 +103,7 @@ class VerifierTest {
     void samplesOfTheLostAreBounded() {
         BitSet all = new BitSet();
         all.set(0, 100_000);
-        Verdict verdict =
+        RecordAudit verdict =
                 Verifier.verify(List.of(new PartitionWrites(0, 100_000, all, new BitSet(), new BitSet())), log);
         assertThat(verdict.lost()).isEqualTo(100_000);
         assertThat(verdict.lostSamples()).hasSize(20);

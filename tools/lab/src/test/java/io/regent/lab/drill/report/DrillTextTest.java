@@ -6,7 +6,7 @@ import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.DrillWorkload;
-import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.RecordAudit;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.group.GroupVerdict;
@@ -22,7 +22,7 @@ class DrillTextTest {
     private static final long LIMIT_MS = 1_000;
     private static final DrillWorkload WORKLOAD = new DrillWorkload("t", 1, 2, (short) 3, 2, 200, false, false);
 
-    private static DrillResult result(Verdict verdict, boolean recovered) {
+    private static DrillResult result(RecordAudit verdict, boolean recovered) {
         RoundResult round = round(160, recovered);
         return new DrillResult(
                 "c",
@@ -60,8 +60,8 @@ class DrillTextTest {
         return TextRenderer.lines(DrillReport.of(result));
     }
 
-    private static Verdict verdict(long lost, long foreign) {
-        return new Verdict(100, new Verdict.Unknown(3, 1), lost, 0, 0, 0, foreign, List.of());
+    private static RecordAudit verdict(long lost, long foreign) {
+        return new RecordAudit(100, new RecordAudit.Unknown(3, 1), lost, 0, 0, 0, foreign, List.of());
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.regent.lab.ReportText;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.DrillWorkload;
-import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.RecordAudit;
 import io.regent.lab.drill.system.BrokerAddress;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ class FailoverReportTest {
     }
 
     private static FailoverResult result(String name, long lost, List<RoundResult> rounds) {
-        Verdict verdict = new Verdict(1_000, new Verdict.Unknown(0, 0), lost, 0, 0, 0, 0, List.of());
+        RecordAudit verdict = new RecordAudit(1_000, new RecordAudit.Unknown(0, 0), lost, 0, 0, 0, 0, List.of());
         return new FailoverResult(
                 name,
                 new DrillResult(

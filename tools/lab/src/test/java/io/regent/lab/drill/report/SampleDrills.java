@@ -10,7 +10,7 @@ import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.Gap;
-import io.regent.lab.drill.load.Verdict;
+import io.regent.lab.drill.load.RecordAudit;
 import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.group.GroupVerdict;
@@ -100,7 +100,7 @@ public final class SampleDrills {
                 new DrillWorkload(name, 1, rounds[0].gaps().size(), (short) 3, 2, 600, false, false),
                 List.of(rounds),
                 rounds[0].longestGapsNanos(),
-                new Verdict(7_080, new Verdict.Unknown(0, 0), lost, 0, 0, 0, 0, List.of()),
+                new RecordAudit(7_080, new RecordAudit.Unknown(0, 0), lost, 0, 0, 0, 0, List.of()),
                 7_080,
                 Optional.empty(),
                 Optional.empty(),

@@ -1,0 +1,34 @@
+package io.regent.cli.maintenance;
+
+import io.regent.admin.maintenance.StopVerdict;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.output.Output;
+import io.regent.cli.client.BrokerIds;
+import io.regent.cli.client.ClientOptions;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent maintenance check}. */
+@Command(
+        name = "check",
+        description = {
+            "Name the partitions that would go offline or below min.insync.replicas if these brokers stopped.",
+            "Changes nothing. Exits with 1 if there are any, apart from those that can never be safe."
+        })
+final class MaintenanceCheckCommand implements Callable<Integer> {
+    @Mixin
+    private BrokerIds brokers;
+
+    @Mixin
+    private ClientOptions access;
+
+    @Override
+    public Integer call() {
+        try (OperatedCluster cluster = access.openZooKeeper()) {
+            StopVerdict verdict = StopVerdict.read(brokers.get(), cluster.read(), cluster);
+            access.output().result(verdict.lines(), verdict.document());
+            return Output.exitCode(verdict.isSafe());
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.regent.cli.maintenance;
+
+import io.regent.admin.common.Units;
+import io.regent.admin.operations.ClusterBrokers;
+import io.regent.admin.operations.ClusterSpace;
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.operations.PlanReport;
+import io.regent.admin.output.Document;
+import io.regent.admin.output.JsonValues;
+import io.regent.admin.output.Output;
+import io.regent.admin.output.TextTable;
+import io.regent.cli.client.ClientOptions;
+import io.regent.controller.core.leadership.RestartCheck;
+import io.regent.controller.zk.shared.OperationZnodes;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.PartitionState;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent maintenance status}. */
+@Command(
+        name = "status",
+        description = "Show which brokers are in maintenance or drained, and what each broker holds and leads.")
+final class MaintenanceStatusCommand implements Runnable {
+    @Mixin
+    private ClientOptions access;
+
+    /**
+     * Its components are the fields of the JSON.
+     *
+     * @param maintenanceSinceMs the wall-clock time at which its maintenance began
+     * @param shortOfSpace how many of its replicas are on a disk that is short of space
+     */
+    private record Row(
+            int id,
+            boolean live,
+            Optional<Long> maintenanceSinceMs,
+            boolean drained,
+            int replicas,
+            long inSync,
+            long leaders,
+            long shortOfSpace) {
+
+        static Row of(int id, ClusterImage image, ClusterSpace space) {
+            List<PartitionId> held = RestartCheck.partitionsOn(Set.of(id), image);
+            List<PartitionState> states = held.stream().map(image::state).toList();
+            return new Row(
+                    id,
+                    image.isLive(id),
+                    Optional.ofNullable(image.marks().maintenance().get(id)),
+                    image.marks().isDrained(id),
+                    states.size(),
+                    states.stream()
+                            .filter(state -> image.isLive(id) && state.isr().contains(id))
+                            .count(),
+                    states.stream()
+                            .filter(state -> image.isLive(id) && state.leader() == id)
+                            .count(),
+                    held.stream()
+                            .filter(partition -> space.isShort(id, partition))
+                            .count());
+        }
+
+        String[] cells() {
+            return new String[] {
+                Integer.toString(id),
+                live ? "live" : "down",
+                maintenanceSinceMs
+                        .map(ms -> "since " + Instant.ofEpochMilli(ms).truncatedTo(ChronoUnit.SECONDS))
+                        .orElse("no"),
+                !drained ? "no" : replicas == 0 ? "yes" : "draining, " + Units.number(replicas) + " left",
+                Units.number(replicas),
+                Units.number(inSync),
+                Units.number(leaders)
+            };
+        }
+    }
+
+    @Override
+    public void run() {
+        Output output = access.output();
+        try (OperatedCluster cluster = access.openZooKeeper()) {
+            OperationZnodes.Stored stored = cluster.readAfterTakeover(output);
+            ClusterImage image = cluster.imageWithoutSilentBrokers(stored.marks());
+            ClusterSpace space = cluster.space(image);
+            List<Row> rows = ClusterBrokers.known(image).stream()
+                    .map(id -> Row.of(id, image, space))
+                    .toList();
+            output.result(
+                    lines(stored, rows, space),
+                    Document.of("maintenance", stored.marks().maintenance().keySet())
+                            .with("drained", stored.marks().drained())
+                            .with("controller", PlanReport.controller(stored))
+                            .with(
+                                    "brokers",
+                                    rows.stream().map(JsonValues::fields).toList())
+                            .with("unreadable", stored.unreadable()));
+        }
+    }
+
+    private static List<String> lines(OperationZnodes.Stored stored, List<Row> rows, ClusterSpace space) {
+        Set<Integer> marked = stored.marks().maintenance().keySet();
+        List<String> lines = new ArrayList<>();
+        if (stored.marksZnode().isUnreadable()) {
+            lines.add("It is unknown which brokers are in maintenance or drained.");
+        } else {
+            lines.add(
+                    marked.isEmpty()
+                            ? "No broker is in maintenance."
+                            : "In maintenance: " + Output.brokers(marked) + ".");
+        }
+        TextTable table = new TextTable("BROKER", "STATE", "MAINTENANCE", "DRAINED", "REPLICAS", "IN SYNC", "LEADERS");
+        rows.forEach(row -> table.row(row.cells()));
+        lines.addAll(table.lines());
+        lines.addAll(space.lines());
+        switch (stored.controllerKind()) {
+            case KAFKA ->
+                lines.add("The controller, broker " + stored.controllerId().orElseThrow()
+                        + ", is Apache Kafka's, which ignores these marks.");
+            case NONE -> lines.add("The cluster has no controller.");
+            case REGENT -> {}
+        }
+        stored.unreadable().forEach(reason -> lines.add("Cannot parse a znode: " + reason));
+        return lines;
+    }
+}

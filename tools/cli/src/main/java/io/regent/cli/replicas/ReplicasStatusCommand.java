@@ -1,0 +1,29 @@
+package io.regent.cli.replicas;
+
+import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.operations.PlanReport;
+import io.regent.admin.output.Output;
+import io.regent.cli.client.ClientOptions;
+import io.regent.controller.zk.shared.OperationZnodes;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code regent replicas status}. */
+@Command(
+        name = "status",
+        description = "Show the plan's progress, rate and time left, and why a move does not advance.")
+final class ReplicasStatusCommand implements Runnable {
+    @Mixin
+    private ClientOptions access;
+
+    @Override
+    public void run() {
+        Output output = access.output();
+        try (OperatedCluster cluster = access.openZooKeeper()) {
+            OperationZnodes.Stored stored = cluster.read();
+            PlanReport report = PlanReport.read(
+                    cluster, stored.openPlan().isPresent() ? cluster.readAfterTakeover(output) : stored);
+            output.result(report.lines(), report.document());
+        }
+    }
+}

@@ -7,7 +7,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.regent.common.Invariant;
 import io.regent.common.net.Route;
+import io.regent.controller.detect.PeerReporter.Verdict;
 import io.regent.controller.detect.history.SilenceMeter;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.Handshake;
@@ -21,8 +23,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps two connections open to the process behind one registration of a peer, and reports when that process is dead.
- * It keeps connecting to a dead peer, and reports it alive when it responds.
+ * Keeps two connections open to the process behind one registration of a peer, and keeps trying while it is dead.
+ * {@link SocketEvidence} and {@link PeerHeartbeat} judge the process by them, and {@link PeerReporter} reports that.
+ *
+ * <p>The {@link State} alternates between waiting and connecting until {@link #close}. Whenever an attempt ends or a
+ * connection closes, the next attempt is scheduled. The invariants are that one attempt is under way at a time, that at
+ * most two connections are open, and that none is open when an exit is reported. A violation ends the attempt and
+ * discards the evidence. It leaves the established connections open, since their closing would look like a death.
  *
  * <p>Confined to its event loop.
  */
@@ -52,6 +59,13 @@ final class PeerConnections {
      */
     private static final long EAGER_MS = 10_000;
 
+    private enum State {
+        /** The next attempt is scheduled, or both connections are open. */
+        WAITING,
+        CONNECTING,
+        CLOSED
+    }
+
     interface Listener {
         /** A connection was made. */
         void connected(int brokerId);
@@ -73,9 +87,11 @@ final class PeerConnections {
     private final Endpoint endpoint;
     private final Connector connector;
     private final Listener listener;
+    private final PeerReporter reporter;
     private final Optional<PeerHeartbeat> heartbeat;
     private final List<Channel> channels = new ArrayList<>();
 
+    private State state = State.WAITING;
     private SocketEvidence evidence;
     private Optional<Future<?>> nextAttempt = Optional.empty();
 
@@ -85,23 +101,15 @@ final class PeerConnections {
      */
     private Optional<Route> route = Optional.empty();
 
+    /** The text that names the IP address of the last attempt in a message. */
     private String addressNote = "";
-    private boolean connecting;
+    /** How many connections in a row were reset, or closed within {@link #SHORT_LIVED_MS}. */
     private int shortLived;
-
     /** How many connections in a row closed because TLS or the login failed. */
     private int rejections;
-    /** Whether this registration's sockets have shown a death, and the peer has not responded since. */
-    private boolean reportedDead;
-
-    /** Whether a report of any sign stands, also one about an earlier registration. A peer that hangs may still die. */
-    private boolean dead;
-
-    private boolean reportedSilent;
 
     private long eagerUntilMs = Long.MIN_VALUE;
     private boolean lastAttemptFailed;
-    private boolean closed;
 
     PeerConnections(
             EventLoop loop,
@@ -116,41 +124,10 @@ final class PeerConnections {
         this.endpoint = endpoint;
         this.listener = listener;
         this.evidence = SocketEvidence.none(SocketPeerWatch.nowMs(loop));
+        this.reporter = new PeerReporter(peer, listener, () -> addressNote);
         this.heartbeat = connector.canSendRequests(endpoint)
-                ? Optional.of(
-                        new PeerHeartbeat(loop, peer.id(), endpoint, timeouts, connector, new HeartbeatListener()))
+                ? Optional.of(new PeerHeartbeat(loop, peer.id(), endpoint, timeouts, connector, reporter))
                 : Optional.empty();
-    }
-
-    private final class HeartbeatListener implements PeerHeartbeat.Listener {
-        @Override
-        public void hangs(String evidence) {
-            dead = true;
-            listener.reported(new PeerWatch.Dead(
-                    peer.id(), peer.epoch(), PeerWatch.Sign.MISSED_HEARTBEATS, evidence + addressNote));
-        }
-
-        @Override
-        public void silent() {
-            reportedSilent = true;
-            listener.silenceChanged(peer.id(), true);
-        }
-
-        @Override
-        public void answered(long rollCall) {
-            listener.reported(new PeerWatch.Answered(peer.id(), peer.epoch(), rollCall));
-        }
-
-        @Override
-        public void respondsAgain() {
-            if (reportedSilent) {
-                reportedSilent = false;
-                listener.silenceChanged(peer.id(), false);
-            }
-            if (isDead()) {
-                reportAlive();
-            }
-        }
     }
 
     /**
@@ -158,34 +135,39 @@ final class PeerConnections {
      * {@link #open}.
      */
     void continueFrom(PeerConnections previous) {
-        dead = previous.dead;
-        if (dead) {
+        reporter.continueFrom(previous.reporter, heartbeat.isPresent());
+        if (isDead()) {
             heartbeat.ifPresent(PeerHeartbeat::presumeDead);
         }
         if (heartbeat.isPresent() && previous.heartbeat.isPresent()) {
-            // A process keeps the timestamp of its first registration. A verdict of death does not tell, since the next
-            // process ends it by responding on the same port.
+            // The timestamp identifies the process, which keeps it in all its registrations. The verdict cannot show a
+            // restart, because the new process may already have ended it by responding on the same port.
             heartbeat.get().continueFrom(previous.heartbeat.get(), previous.peer.timestampMs() == peer.timestampMs());
-            reportedSilent = previous.reportedSilent;
         }
-        if (dead || reportedSilent) {
+        if (isDead() || reporter.isSilent()) {
             eagerUntilMs = SocketPeerWatch.nowMs(loop) + EAGER_MS;
         }
     }
 
     /** Whether the peer was reported dead, and has not responded since. */
     boolean isDead() {
-        return dead;
+        return reporter.verdict() != Verdict.ALIVE;
+    }
+
+    private boolean hasExited() {
+        return reporter.verdict() == Verdict.EXITED;
     }
 
     /** What to report about the peer; empty unless it is silent. */
     Optional<PeerWatch.Silent> silence() {
-        return heartbeat.filter(each -> reportedSilent).map(each -> new PeerWatch.Silent(peer.id(), each.accepts()));
+        return heartbeat
+                .filter(each -> reporter.isSilent())
+                .map(each -> new PeerWatch.Silent(peer.id(), each.accepts()));
     }
 
-    /** Empty for a process that has ended, since no timeout decides about that. */
+    /** Returns how long the peer has owed a response; empty after an exit, which no timeout has to detect. */
     Optional<SilenceMeter.Sample> sample(long nowMs) {
-        return heartbeat.filter(each -> !reportedDead).map(each -> each.sample(peer.epoch(), nowMs));
+        return heartbeat.filter(each -> !hasExited()).map(each -> each.sample(peer.epoch(), nowMs));
     }
 
     PeerWatch.ConnectionState state(long nowMs) {
@@ -216,10 +198,10 @@ final class PeerConnections {
 
     /** Starts to connect, unless two connections are open or one is being made. */
     void open() {
-        if (closed || connecting || channels.size() == CONNECTIONS) {
+        if (state != State.WAITING || channels.size() == CONNECTIONS) {
             return;
         }
-        connecting = true;
+        state = State.CONNECTING;
         ChannelFuture attempt = connector.reconnect(
                 loop,
                 peer.id(),
@@ -229,19 +211,38 @@ final class PeerConnections {
                 new IgnoreErrors(),
                 new Connector.Option<>(ChannelOption.SO_KEEPALIVE, true));
         attempt.addListener(done -> {
-            connecting = false;
-            addressNote = Connector.addressNote(endpoint, attempt.channel());
-            if (closed) {
+            if (state != State.CLOSED) {
+                guarded(() -> attemptEnded(attempt));
+            }
+            if (done.isSuccess() && !channels.contains(attempt.channel())) {
+                // This connection was not adopted, so it has no listener that would count its closing as evidence.
                 var unused = attempt.channel().close();
-            } else if (done.isSuccess()) {
-                connected(attempt.channel());
-            } else {
-                failed(done.cause());
             }
         });
     }
 
-    /** Errors need no handling of their own, as the connection closes. */
+    private void attemptEnded(ChannelFuture attempt) {
+        Invariant.check(state == State.CONNECTING, "One attempt to connect to a peer is under way at a time");
+        state = State.WAITING;
+        addressNote = Connector.addressNote(endpoint, attempt.channel());
+        if (attempt.isSuccess()) {
+            connected(attempt.channel());
+        } else {
+            failed(attempt.cause());
+        }
+    }
+
+    /** Runs the step. If it violates an invariant, discards the evidence of a death and schedules another attempt. */
+    private void guarded(Runnable step) {
+        try {
+            step.run();
+        } catch (Invariant.Violation alreadyLogged) {
+            evidence = evidence.unreachable();
+            connectAfter(SocketEvidence.RETRY_MS);
+        }
+    }
+
+    /** Closes a connection after an error, which is then handled like any other close. */
     private static final class IgnoreErrors extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
@@ -250,6 +251,7 @@ final class PeerConnections {
     }
 
     private void connected(Channel made) {
+        Invariant.check(channels.size() < CONNECTIONS, "At most two connections watch for the exit of a peer");
         channels.add(made);
         route = Connector.routeOf(made);
         lastAttemptFailed = false;
@@ -260,13 +262,8 @@ final class PeerConnections {
         connectAfter(SocketEvidence.STAGGER_MS);
         Handshake.whenClosed(made, rejected -> {
             channels.remove(made);
-            if (closed) {
-                return;
-            }
-            if (rejected) {
-                rejected();
-            } else {
-                closed(SocketPeerWatch.nowMs(loop) - sinceMs);
+            if (state != State.CLOSED) {
+                guarded(rejected ? this::rejected : () -> closed(SocketPeerWatch.nowMs(loop) - sinceMs));
             }
         });
     }
@@ -295,7 +292,7 @@ final class PeerConnections {
         connectAfter(shortLived == 0 ? 0 : delayAfterShortLivedMs());
     }
 
-    /** The address accepts connections that are of no use, so the host's other addresses get their turn. */
+    /** Makes the next attempt use the host's next address, because this one accepts only useless connections. */
     private void leaveRoute() {
         route.ifPresent(Route::failed);
         route = Optional.empty();
@@ -325,46 +322,32 @@ final class PeerConnections {
     }
 
     private void reportIfDead() {
-        if (evidence.isDead() && !reportedDead) {
-            reportedDead = true;
-            dead = true;
+        if (evidence.isDead() && !hasExited()) {
+            Invariant.check(channels.isEmpty(), "The exit of a peer is reported only while no connection is open");
             heartbeat.ifPresent(PeerHeartbeat::presumeDead);
-            listener.reported(new PeerWatch.Dead(
-                    peer.id(),
-                    peer.epoch(),
-                    PeerWatch.Sign.CLOSED_CONNECTIONS,
-                    "its connections closed, and " + address() + " refused " + evidence.refusals()
-                            + " attempts to connect"));
+            reporter.exited("its connections closed, and " + address() + " refused " + evidence.refusals()
+                    + " attempts to connect");
         }
     }
 
-    private void reportAlive() {
-        reportedDead = false;
-        dead = false;
-        listener.reported(new PeerWatch.Revived(peer.id(), peer.epoch()));
-    }
-
-    /** For peers without heartbeats: a connection that stays open shows that the process is alive. */
+    /** If the peer gets no heartbeats, a connection that stays open counts as its response. */
     private void reportAliveIfItStaysOpen(Channel made) {
         if (isDead()) {
-            var unused = loop.schedule(
-                    () -> {
-                        if (isDead() && made.isActive()) {
-                            reportAlive();
-                        }
-                    },
-                    SHORT_LIVED_MS,
-                    TimeUnit.MILLISECONDS);
+            Runnable check = () -> {
+                if (made.isActive()) {
+                    reporter.respondsAgain();
+                }
+            };
+            var unused = loop.schedule(check, SHORT_LIVED_MS, TimeUnit.MILLISECONDS);
         }
     }
 
     private void connectAfter(long afterMs) {
         nextAttempt.ifPresent(planned -> planned.cancel(false));
-        nextAttempt =
-                closed ? Optional.empty() : Optional.of(loop.schedule(this::open, afterMs, TimeUnit.MILLISECONDS));
+        nextAttempt = Optional.of(loop.schedule(this::open, afterMs, TimeUnit.MILLISECONDS));
     }
 
-    /** Empty if this node cannot send requests to the peer. */
+    /** Returns the sender of heartbeats; empty if this node cannot send requests to the peer. */
     Optional<PeerHeartbeat> heartbeat() {
         return heartbeat;
     }
@@ -376,7 +359,7 @@ final class PeerConnections {
 
     /** See {@link PeerHeartbeat#isSlow}. */
     boolean isSlow(long nowMs) {
-        return heartbeat.isPresent() && !reportedDead && heartbeat.get().isSlow(nowMs);
+        return heartbeat.isPresent() && !hasExited() && heartbeat.get().isSlow(nowMs);
     }
 
     /** Whether the peer is silent, or will be within a moment unless it responds. */
@@ -386,7 +369,7 @@ final class PeerConnections {
 
     /** Closes the connections and makes no more. */
     void close() {
-        closed = true;
+        state = State.CLOSED;
         nextAttempt.ifPresent(planned -> planned.cancel(false));
         heartbeat.ifPresent(PeerHeartbeat::close);
         List.copyOf(channels).forEach(each -> {

@@ -1,5 +1,6 @@
 package io.regent.controller.link;
 
+import io.regent.common.Invariant;
 import io.regent.controller.core.decision.Announcements;
 import io.regent.controller.core.decision.BrokerQuery;
 import io.regent.controller.core.decision.Term;
@@ -9,7 +10,6 @@ import io.regent.controller.link.transport.BrokerTransport;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
 import io.regent.controller.link.transport.Obstacle;
-import io.regent.controller.link.transport.Obstacles;
 import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -20,29 +20,21 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Sends the announcements of one term to one registration of a broker. One request is in flight at a time, since
  * brokers process them in order. After a lost connection the same request is sent again, which does no harm if the
- * broker has already processed it. If the broker changes its address, everything unsent goes to the new one. A
- * connection that may still work is closed only when its successor is ready. The channel to a suspected broker keeps
- * trying, but nobody waits for it.
+ * broker has already processed it. A {@link Reconnector} provides the connection, and follows the broker to a new
+ * address. The channel to a broker that is suspected of being dead keeps trying, but the term does not wait for it.
  *
- * <p>The controller's loop calls the methods; everything else runs on the channel's event loop, which never blocks.
+ * <p>The controller's loop calls the package-private methods. They pass their work to the channel's event loop, which
+ * never blocks.
  */
-final class BrokerChannel {
+final class BrokerChannel implements Reconnector.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerChannel.class);
-
-    /** The delay in milliseconds between attempts to reach a broker. */
-    static final ExponentialBackoff BACKOFF = new ExponentialBackoff(50, 2, 1_000, 0);
-
-    /** A broker that stops closes its port, and the controller may notice that seconds before the deregistration. */
-    private static final int QUIET_FAILURES_AFTER_CLOSE = 8;
 
     /**
      * The delay before the channel's metrics are registered. Registering takes time that a takeover should not wait
@@ -66,18 +58,25 @@ final class BrokerChannel {
     static final long MAX_UNSERVED_MS = 1_000;
 
     /**
-     * How often a request is repeated that Kafka 2.4 or 2.5 failed to process; {@link #BACKOFF} spreads that over 1.5
+     * How often a request is repeated that Kafka 2.4 or 2.5 failed to process; the back-off spreads that over 1.5
      * seconds.
      */
     static final int MAX_REPEATS = 5;
+
+    /** Whether the controller suspects this registration of being dead, or did so earlier. */
+    private enum Suspicion {
+        NEVER,
+        CURRENT,
+        ENDED
+    }
 
     private final Term term;
     private final int brokerId;
     private final BrokerTransport.EventLoop eventLoop;
     private final TermContext shared;
     private final ChannelMetrics metrics;
-    private final Obstacles obstacles;
-    private final Optional<String> principal;
+    private final Connector connector;
+    private final Reconnector reconnector;
     private final BiConsumer<PartitionSet, ClusterImage> whenLed;
     private final Consumer<PartitionSet> whenServed;
     private final ControlResponseHandler responses;
@@ -87,47 +86,25 @@ final class BrokerChannel {
     private final QueryChannel queries;
     private final CatchUpReport catchUp = new CatchUpReport();
 
-    /** Consecutive failures to reach the broker. */
-    private long failures;
-
-    /** How many of these failures cause no warning. */
-    private long quietFailures;
-
-    /** The latest failure, if it was quiet. A suspicion shows that it was no planned stop, and makes it a warning. */
-    private Optional<String> quietFailure = Optional.empty();
-
     private volatile BrokerRegistration broker;
-    /** The broker's address; empty while it has no usable listener. */
-    private Optional<Endpoint> endpoint = Optional.empty();
+    private volatile Suspicion suspicion = Suspicion.NEVER;
 
-    private BrokerConnection connection;
-    /** A connection that replaces {@link #connection} once it is ready. */
-    private Optional<BrokerConnection> successor = Optional.empty();
-
-    /** Counts the connection attempts. A planned retry is dropped if there was another attempt since. */
-    private int attempts;
-
-    private volatile boolean ready;
-    private boolean stateIsKnown;
+    /** Whether the channel has yet to find out if the broker has metadata from an earlier controller. */
+    private boolean needsMetadataCheck = true;
+    /** The request that the broker has yet to accept, or null. It outlives the connection that it was sent on. */
     private RequestSource.Outgoing inFlight;
+    /** How many announcements to this broker the term waits for. */
     private int unacknowledged;
-    /** Whether the last response refused the whole request. A new connection then does not count as a success. */
-    private boolean isRefused;
-
-    /** Whether the broker is suspected. Used by the controller's loop only. */
-    private boolean isSuspected;
-
-    private boolean wasSuspected;
 
     /** How many of the term's {@link DeletedTopics} were queued here or confirmed by the broker before. */
     private long deletionsQueued;
     /** How many of the term's {@link DeletedTopics} the broker knows once it has processed the request in flight. */
     private long deletionsSent;
 
+    /** How many periods of {@link #YIELD_MS} the current wait for the other brokers has begun; 0 without a wait. */
     private int yields;
-    private boolean awaitingQuiet;
+
     private int announced;
-    private boolean closed;
     private volatile int queueSize;
 
     /**
@@ -150,8 +127,8 @@ final class BrokerChannel {
         this.eventLoop = eventLoop;
         this.shared = shared;
         this.metrics = metrics;
-        this.obstacles = connector.obstacles();
-        this.principal = connector.principal();
+        this.connector = connector;
+        this.reconnector = new Reconnector(term, brokerId, eventLoop, this);
         this.whenLed = whenLed;
         this.whenServed = whenServed;
         this.responses = new ControlResponseHandler(term, broker, shared);
@@ -177,16 +154,17 @@ final class BrokerChannel {
 
     /** Whether requests can be sent now. Any thread. */
     boolean isReady() {
-        return ready;
+        return reconnector.connection().isPresent();
     }
 
-    boolean isSuspected() {
-        return isSuspected;
+    @Override
+    public boolean isSuspected() {
+        return suspicion == Suspicion.CURRENT;
     }
 
     /** Whether this registration is suspected or ever was. */
     boolean wasSuspected() {
-        return wasSuspected;
+        return suspicion != Suspicion.NEVER;
     }
 
     /**
@@ -194,29 +172,29 @@ final class BrokerChannel {
      * channel reconnects without a back-off.
      */
     void setSuspected(boolean suspected) {
-        if (suspected == isSuspected) {
+        if (suspected == isSuspected()) {
             return;
         }
-        isSuspected = suspected;
-        wasSuspected = true;
+        suspicion = suspected ? Suspicion.CURRENT : Suspicion.ENDED;
         eventLoop.execute(() -> {
             if (suspected) {
-                warnOfQuietFailure();
+                reconnector.warnOfQuietFailure();
                 catchUp.giveUp();
                 allAcknowledged();
-            } else if (!ready || inFlight != null) {
-                // After a network outage, TCP may wait many seconds before it retransmits.
-                moveTo(endpoint);
+            } else if (!isReady() || inFlight != null) {
+                // A new connection is faster: after an outage, TCP may wait many seconds before it retransmits.
+                moveTo(reconnector.endpoint());
             }
         });
     }
 
+    /** Publishes {@link LinkEvent.CaughtUp} once the broker has responded to all requests, or cannot be reached. */
     void reportWhenCaughtUp(boolean checksStandby) {
         eventLoop.execute(() -> {
             catchUp.request(
                     checksStandby,
                     isBehind -> shared.publish(new LinkEvent.CaughtUp(term.epoch(), brokerId, isBehind)));
-            if (closed || endpoint.isEmpty() || failures > 0) {
+            if (reconnector.endpoint().isEmpty() || reconnector.failures() > 0) {
                 catchUp.giveUp();
             } else {
                 sendNext();
@@ -237,7 +215,7 @@ final class BrokerChannel {
     void open(Optional<Endpoint> at, boolean hasStarted) {
         eventLoop.execute(() -> {
             if (hasStarted) {
-                stateIsKnown = true;
+                needsMetadataCheck = false;
                 outbox.brokerHasNoState();
             }
             moveTo(at);
@@ -251,89 +229,21 @@ final class BrokerChannel {
     void registered(BrokerRegistration now, Optional<Endpoint> at) {
         broker = now;
         eventLoop.execute(() -> {
-            if (!at.equals(endpoint)) {
+            if (!at.equals(reconnector.endpoint())) {
                 moveTo(at);
             }
         });
     }
 
     private void moveTo(Optional<Endpoint> at) {
-        endpoint = at;
         queries.moveTo(at);
-        if (ready && at.isPresent()) {
-            connectSuccessor(at.get(), 0);
-            return;
-        }
-        disconnect();
+        reconnector.moveTo(at);
         if (at.isEmpty()) {
             allAcknowledged();
         }
-        failures = 0;
-        connect();
     }
 
-    private void disconnect() {
-        ready = false;
-        closeSuccessor();
-        if (connection != null) {
-            connection.close();
-        }
-    }
-
-    private void connectSuccessor(Endpoint at, long failedBefore) {
-        closeSuccessor();
-        attempts++;
-        successor = Optional.of(eventLoop.connect(brokerId, at, new SuccessorListener(at, failedBefore)));
-    }
-
-    private void closeSuccessor() {
-        successor.ifPresent(BrokerConnection::close);
-        successor = Optional.empty();
-    }
-
-    /** Tries again for as long as the connection that is to be replaced stays open. */
-    private final class SuccessorListener extends ConnectionListener {
-        private final long failedBefore;
-        private boolean hasTakenOver;
-
-        SuccessorListener(Endpoint at, long failedBefore) {
-            super(at);
-            this.failedBefore = failedBefore;
-        }
-
-        @Override
-        public void ready() {
-            BrokerConnection next = successor.orElseThrow();
-            successor = Optional.empty();
-            disconnect();
-            connection = next;
-            hasTakenOver = true;
-            super.ready();
-        }
-
-        @Override
-        public void closed(String reason) {
-            if (hasTakenOver) {
-                super.closed(reason);
-                return;
-            }
-            LOG.atLevel(failedBefore == 0 ? Level.WARN : Level.DEBUG)
-                    .log(
-                            "[{}] a new connection to broker {} at {} failed; keeping the old one and retrying: {}",
-                            term,
-                            brokerId,
-                            at.connectionString(),
-                            reason);
-            int attempt = attempts;
-            eventLoop.schedule(BACKOFF.backoff(failedBefore), () -> {
-                if (attempt == attempts && ready) {
-                    connectSuccessor(at, failedBefore + 1);
-                }
-            });
-        }
-    }
-
-    /** The broker has just started, and the next announcement contains the complete state. */
+    /** Called when the broker has just started, before the announcement that contains the complete state. */
     void hasStarted() {
         eventLoop.execute(outbox::brokerHasNoState);
     }
@@ -345,16 +255,12 @@ final class BrokerChannel {
      * @param deletions how many {@link DeletedTopics} the term has had up to these announcements
      */
     void announce(Announcements announcements, PartitionSet unserved, long deletions) {
-        boolean isAwaited = !isSuspected;
+        boolean isAwaited = !isSuspected();
         if (isAwaited) {
             shared.add();
         }
         eventLoop.execute(() -> {
             unacknowledged += isAwaited ? 1 : 0;
-            if (closed) {
-                allAcknowledged();
-                return;
-            }
             announced++;
             queueDeletions(deletions);
             outbox.add(announcements, unserved);
@@ -366,10 +272,10 @@ final class BrokerChannel {
             }
             metrics.queued();
             sendNext();
-            if (endpoint.isEmpty()) {
+            if (reconnector.endpoint().isEmpty()) {
                 allAcknowledged();
             }
-            if (isOwn()) {
+            if (isOwn() && yields == 0) {
                 awaitQuiet();
             }
         });
@@ -386,7 +292,7 @@ final class BrokerChannel {
         deletionsQueued = upTo;
     }
 
-    /** Releases the metadata of these new partitions, because their leaders now serve them. */
+    /** Releases the metadata of these new partitions, because their leaders now serve them. Any thread. */
     void served(PartitionSet partitions) {
         eventLoop.execute(() -> release(partitions));
     }
@@ -396,16 +302,12 @@ final class BrokerChannel {
         sendNext();
     }
 
-    /** Sends nothing more, and stops waiting for responses. */
+    /** Sends nothing more, and stops waiting for responses. Only {@link #served} may be called afterwards. */
     void close() {
         metrics.close();
         eventLoop.execute(() -> {
-            closed = true;
             catchUp.giveUp();
-            queries.moveTo(Optional.empty());
-            disconnect();
-            queueSize = 0;
-            allAcknowledged();
+            moveTo(Optional.empty());
         });
     }
 
@@ -418,109 +320,32 @@ final class BrokerChannel {
         unacknowledged = 0;
     }
 
-    private void connect() {
-        if (closed || endpoint.isEmpty()) {
+    /** Asks whether the broker has any metadata before the first control request, which would give it some. */
+    @Override
+    public void connected(BrokerConnection made) {
+        if (!needsMetadataCheck) {
+            begin(made);
             return;
         }
-        attempts++;
-        connection = eventLoop.connect(brokerId, endpoint.get(), new ConnectionListener(endpoint.get()));
+        reconnector.onResponse(made, made.knowsBrokers(), hasMetadata -> {
+            needsMetadataCheck = false;
+            if (!hasMetadata) {
+                outbox.brokerHasNoState();
+            }
+            begin(made);
+        });
     }
 
-    private class ConnectionListener implements BrokerConnection.Listener {
-        final Endpoint at;
-
-        ConnectionListener(Endpoint at) {
-            this.at = at;
-        }
-
-        @Override
-        public void ready() {
-            if (!isRefused) {
-                failures = 0;
-                LOG.info("[{}] connected to broker {} at {}", term, brokerId, at.connectionString());
-            }
-            if (stateIsKnown) {
-                begin();
-            } else {
-                checkWhetherBrokerHasState();
-            }
-        }
-
-        @Override
-        public void closed(String reason) {
-            boolean hasWorked = ready;
-            ready = false;
-            closeSuccessor();
-            if (!closed) {
-                connectLater(at, reason, hasWorked);
-            }
-        }
-    }
-
-    /**
-     * Schedules the next attempt to connect. A series of failures causes one warning. A node that cannot reach itself
-     * gets a separate warning elsewhere, which names the remedy.
-     */
-    private void connectLater(Endpoint at, String reason, boolean hasWorked) {
+    @Override
+    public void disconnected() {
         catchUp.giveUp();
-        if (failures == 0) {
-            quietFailures = hasWorked && !isSuspected ? QUIET_FAILURES_AFTER_CLOSE : 0;
-        }
-        Level level = failures == 0 ? Level.INFO : Level.DEBUG;
-        if (failures == quietFailures && (isRefused || !isOwn())) {
-            level = Level.WARN;
-        }
-        quietFailure = failures < quietFailures ? Optional.of(reason) : Optional.empty();
-        long delayMs = BACKOFF.backoff(failures++);
-        LOG.atLevel(level)
-                .log(
-                        "[{}] connection to broker {} at {} failed; retrying in {} ms: {}",
-                        term,
-                        brokerId,
-                        at.connectionString(),
-                        delayMs,
-                        reason);
-        int attempt = attempts;
-        eventLoop.schedule(delayMs, () -> {
-            if (attempt == attempts) {
-                connect();
-            }
-        });
     }
 
-    private void warnOfQuietFailure() {
-        if (failures > 0) {
-            quietFailure.ifPresent(
-                    reason -> LOG.warn("[{}] connection to broker {} failed: {}", term, brokerId, reason));
-        }
-        quietFailure = Optional.empty();
-        quietFailures = 0;
-    }
-
-    /**
-     * Asks whether the broker has any metadata. The check precedes the first request, which would give the broker
-     * metadata. It is repeated if the connection is lost.
-     */
-    private void checkWhetherBrokerHasState() {
-        BrokerConnection over = connection;
-        var unused = over.knowsBrokers().thenAccept(knows -> {
-            if (over == connection && !closed) {
-                stateIsKnown = true;
-                if (!knows) {
-                    outbox.brokerHasNoState();
-                }
-                begin();
-            }
-        });
-    }
-
-    /**
-     * Starts to send over a new connection, beginning with the request that was in flight on the previous connection.
-     */
-    private void begin() {
-        ready = true;
+    /** Starts to send over a new connection, beginning with the request that was in flight on the previous one. */
+    private void begin(BrokerConnection made) {
+        reconnector.use(made);
         if (inFlight != null) {
-            send(inFlight);
+            send(made, inFlight);
         } else {
             sendNext();
         }
@@ -528,16 +353,17 @@ final class BrokerChannel {
 
     private void sendNext() {
         queueSize = outbox.size();
-        if (closed || !ready || inFlight != null) {
+        if (!isReady() || inFlight != null) {
             return;
         }
+        BrokerConnection connection = reconnector.connection().orElseThrow();
         Optional<RequestSource.Outgoing> next = requests.next(connection::version, yieldsToOthers());
         if (next.isPresent()) {
             metrics.sent(!requests.isEmpty());
             if (!outbox.hasDeletions()) {
                 deletionsSent = deletionsQueued;
             }
-            send(next.get());
+            send(connection, next.get());
         } else if (requests.isEmpty()) {
             allAcknowledged();
             catchUp.caughtUp(connection);
@@ -559,78 +385,65 @@ final class BrokerChannel {
 
     /**
      * Waits until no announcements arrive and the other brokers have acknowledged theirs, or for a bounded time; then
-     * sends the metadata.
+     * sends the metadata. The wait also ends when the channel closes, which leaves it without an address.
      */
     private void awaitQuiet() {
-        if (awaitingQuiet) {
-            return;
-        }
-        awaitingQuiet = true;
         yields++;
         int announcedBefore = announced;
         eventLoop.schedule(YIELD_MS, () -> {
-            awaitingQuiet = false;
             boolean isQuiet = announced == announcedBefore && !shared.hasMoreThan(unacknowledged);
-            if (isQuiet || yields >= MAX_YIELDS) {
+            if (isQuiet || yields >= MAX_YIELDS || reconnector.endpoint().isEmpty()) {
                 yields = 0;
                 outbox.quietPeriodBegan();
                 sendNext();
-            } else if (!closed) {
+            } else {
                 awaitQuiet();
             }
         });
     }
 
-    private void send(RequestSource.Outgoing outgoing) {
+    private void send(BrokerConnection over, RequestSource.Outgoing outgoing) {
         inFlight = outgoing;
-        BrokerConnection over = connection;
-        var unused = over.send(outgoing.body()).whenComplete((response, failure) -> {
-            // If the response is lost, the request stays in flight, and the next connection sends it again.
-            if (failure == null && over == connection && !closed) {
-                Optional<String> refusal = refusal(response.controlError());
-                isRefused = refusal.isPresent();
-                if (isRefused) {
-                    disconnect();
-                    connectLater(endpoint.orElseThrow(), refusal.get(), false);
-                } else {
-                    obstacles.authorized(brokerId);
-                    responded(outgoing.batch(), response);
-                }
-            }
+        reconnector.onResponse(over, over.send(outgoing.body()), response -> {
+            Invariant.check(outgoing.equals(inFlight), "One control request to a broker is in flight at a time");
+            refusal(over, response.controlError())
+                    .ifPresentOrElse(reconnector::requestRefused, () -> accepted(outgoing.batch(), response));
         });
     }
 
-    /** Why the request has to be sent again; empty if the broker has processed it. */
-    private Optional<String> refusal(Errors error) {
+    /** Returns why the request has to be sent again; empty if the broker has processed it. */
+    private Optional<String> refusal(BrokerConnection over, Errors error) {
         if (error == Errors.STALE_BROKER_EPOCH) {
             // Either the broker has registered again, and this channel will be closed, or another broker has its
             // address.
             return Optional.of("the broker at this address has a broker epoch newer than " + broker.epoch());
         }
-        if (error == Errors.UNKNOWN_SERVER_ERROR && failures < MAX_REPEATS && isBeforeKafka26()) {
+        if (error == Errors.UNKNOWN_SERVER_ERROR && reconnector.failures() < MAX_REPEATS && isBeforeKafka26(over)) {
             // Up to 2.5.0, a broker that has just registered again returns this error until it has learned its new
             // epoch.
             return Optional.of("it responds with " + error.name() + ", and may not know its broker epoch yet");
         }
         if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
+            Optional<String> principal = connector.principal();
             String why = "it responds with " + error.name()
                     + ", since this node's principal lacks ClusterAction on the cluster"
                     + principal.map(name -> " (it is " + name + ")").orElse(" (that broker's log of denials names it)");
-            obstacles.met(brokerId, new Obstacle(Obstacle.Cause.AUTHORIZATION, why));
+            connector.obstacles().met(brokerId, new Obstacle(Obstacle.Cause.AUTHORIZATION, why));
             return Optional.of(why);
         }
         return Optional.empty();
     }
 
-    private boolean isBeforeKafka26() {
+    private static boolean isBeforeKafka26(BrokerConnection connection) {
         return connection
                 .version(ApiKeys.STOP_REPLICA, ControlRequestBuilder.FIRST_STOP_REPLICA_WITH_STATES)
                 .isEmpty();
     }
 
-    private void responded(Outbox.Batch batch, BrokerResponse response) {
+    private void accepted(Outbox.Batch batch, BrokerResponse response) {
         inFlight = null;
-        failures = 0;
+        reconnector.requestAccepted();
+        connector.obstacles().authorized(brokerId);
         shared.deletedTopics().confirm(brokerId, deletionsSent);
         try {
             responses.take(batch, response);
@@ -650,10 +463,5 @@ final class BrokerChannel {
             }
         }
         sendNext();
-    }
-
-    @Override
-    public String toString() {
-        return "BrokerChannel(" + term + " to broker " + brokerId + ")";
     }
 }

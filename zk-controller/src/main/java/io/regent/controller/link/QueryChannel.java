@@ -123,7 +123,7 @@ final class QueryChannel {
             retries = 0;
         } else if (!awaitsRetry) {
             awaitsRetry = true;
-            eventLoop.schedule(BrokerChannel.BACKOFF.backoff(retries++), () -> {
+            eventLoop.schedule(Reconnector.BACKOFF.backoff(retries++), () -> {
                 awaitsRetry = false;
                 due.putAll(failed);
                 failed.clear();
@@ -223,7 +223,7 @@ final class QueryChannel {
         LOG.atLevel(reconnects == 0 && brokerId != term.controllerId() ? Level.WARN : Level.DEBUG)
                 .log("[{}] a query to broker {} failed and will be retried: {}", term, brokerId, reason);
         awaitsReconnect = true;
-        eventLoop.schedule(BrokerChannel.BACKOFF.backoff(reconnects++), () -> {
+        eventLoop.schedule(Reconnector.BACKOFF.backoff(reconnects++), () -> {
             awaitsReconnect = false;
             proceed();
         });

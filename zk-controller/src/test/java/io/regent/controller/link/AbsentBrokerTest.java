@@ -17,6 +17,7 @@ import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionSet;
+import io.regent.testing.Violates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -246,5 +247,35 @@ class AbsentBrokerTest {
         network.passTime();
         assertThat(leaderEpochsSent()).containsExactly(3, 3);
         assertThat(events).endsWith(ALL_ANSWERED);
+    }
+
+    @Test
+    @Violates("becomes ready, and only once")
+    void aViolationReplacesTheConnectionWithoutAGapAndRepeatsTheRequest() {
+        network.responses = request -> request instanceof LeaderAndIsrRequest ? null : FakeBroker.obedient(request);
+        brokers(List.of(BROKER), List.of());
+        announceRoles(LIVE);
+        network.isReachable = false;
+
+        network.listeners.getFirst().ready();
+        network.passTime();
+        assertThat(link.isConnected(1)).isTrue();
+        assertThat(leaderEpochsSent()).containsExactly(3);
+
+        network.isReachable = true;
+        network.responses = FakeBroker::obedient;
+        network.passTime();
+        assertThat(network.openConnections()).isOne();
+        assertThat(leaderEpochsSent()).containsExactly(3, 3);
+        assertThat(events).endsWith(ALL_ANSWERED);
+    }
+
+    @Test
+    void aChannelThatIsClosedDuringItsBackOffMakesNoFurtherAttempt() {
+        network.isReachable = false;
+        brokers(List.of(BROKER), List.of());
+        brokers(List.of(), List.of());
+        network.passTime();
+        assertThat(network.connections).hasSize(1);
     }
 }

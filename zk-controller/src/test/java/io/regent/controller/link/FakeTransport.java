@@ -28,6 +28,7 @@ final class FakeTransport implements BrokerTransport, BrokerTransport.EventLoop 
             SortedMap<PartitionId, LogQuestion> asked, CompletableFuture<SortedMap<PartitionId, LogEnd>> ends) {}
 
     final List<Connection> connections = new ArrayList<>();
+    final List<BrokerConnection.Listener> listeners = new ArrayList<>();
     final List<AbstractRequest> requests = new ArrayList<>();
     final Deque<LogEndsRead> logEndsReads = new ArrayDeque<>();
     final Deque<CompletableFuture<Integer>> minIsrReads = new ArrayDeque<>();
@@ -83,6 +84,7 @@ final class FakeTransport implements BrokerTransport, BrokerTransport.EventLoop 
     public BrokerConnection connect(int brokerId, Endpoint endpoint, BrokerConnection.Listener listener) {
         Connection connection = new Connection();
         connections.add(connection);
+        listeners.add(listener);
         execute(() -> {
             if (connection.isClosed) {
                 return;

@@ -36,7 +36,6 @@ import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogValidator;
 import org.apache.kafka.storage.internals.log.OffsetIndex;
 import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.RecordValidationException;
 import org.apache.kafka.storage.internals.log.RollParams;
 import org.apache.kafka.storage.internals.log.TimeIndex;
@@ -53,7 +52,7 @@ final class LogAppender {
 
     private final SegmentStore store;
     private final LeaderEpochFileCache epochs;
-    private final ProducerStateManager producers;
+    private final ProducerStates producers;
     private final ProducerValidation producerValidation;
     private final ProducerSnapshots snapshots;
     private final Watermarks watermarks;
@@ -62,7 +61,7 @@ final class LogAppender {
     LogAppender(
             SegmentStore store,
             LeaderEpochFileCache epochs,
-            ProducerStateManager producers,
+            ProducerStates producers,
             Watermarks watermarks,
             LogMaintenance maintenance) {
         this.store = store;
@@ -405,6 +404,6 @@ final class LogAppender {
         }
         // Advance the offset even if no batch had a producer id, because a snapshot is named after the offset that it
         // covers.
-        producers.updateMapEndOffset(lastOffset + 1);
+        producers.setEndOffset(lastOffset + 1);
     }
 }

@@ -17,7 +17,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.CorruptIndexException;
-import org.apache.kafka.storage.internals.log.CorruptSnapshotException;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
@@ -264,45 +263,23 @@ public final class LogLoader {
 
     /** Continues with the producer state of the recovery if that has reached the log end, and otherwise loads it. */
     private void loadProducers(long logStart, long end) throws IOException {
-        Optional<ProducerStates> atEnd =
-                recoveredProducers.filter(state -> state.mapEndOffset() == end && end > logStart);
+        Optional<ProducerStates> atEnd = recoveredProducers.filter(state -> state.endOffset() == end && end > logStart);
         producers = atEnd.isPresent() ? atEnd.get() : newProducers();
-        // The search for stray snapshots lists the directory again, so a log without any skips it. The recovery
-        // of a rolled segment may have left one.
+        // The recovery of a rolled segment may have left a stray snapshot that the listing does not show.
         if ((rebuilt && segments.numberOfSegments() > 1) || listing.hasStraySnapshots(segments)) {
-            producers.removeStraySnapshots(segments.baseOffsets());
+            producers.snapshots().deleteStrays(segments.baseOffsets());
         }
-        if (atEnd.isEmpty() && !restoreFromSnapshot(logStart, end)) {
+        if (atEnd.isEmpty()) {
             new ProducerStateLoader(segments, environment.clock()).rebuild(producers, logStart, end, origin.clean());
         }
         producers.dateLoadedProducers(segments, environment.clock().earlierMs());
     }
 
-    /** Loads the snapshot that a clean shutdown has left at the log end, and returns false if that fails. */
-    private boolean restoreFromSnapshot(long logStart, long end) throws IOException {
-        File snapshot = listing.snapshots().get(end);
-        if (snapshot == null
-                || end <= logStart
-                || producers.latestSnapshotOffset().orElse(-1) != end) {
-            return false;
-        }
-        try {
-            SnapshotReader.read(snapshot, producers::loadProducerEntry);
-            new ProducerStateLoader(segments, environment.clock()).continueAt(producers, logStart, end);
-            return true;
-        } catch (CorruptSnapshotException e) {
-            // The rebuild reports the file and replaces it.
-            return false;
-        }
-    }
-
     private ProducerStates newProducers() throws IOException {
         recoveredProducers.ifPresent(environment.producerBudget()::unregister);
-        boolean mustList = mayHaveNewSnapshots;
+        LogListing current = mayHaveNewSnapshots ? LogListing.of(dir) : listing;
         mayHaveNewSnapshots = true;
-        return mustList
-                ? new ProducerStates(topicPartition, dir, environment)
-                : ProducerStates.listed(topicPartition, listing, environment);
+        return new ProducerStates(topicPartition, current, environment);
     }
 
     private void splittingOverflows(LogEnvironment.DiskTask work) throws IOException {
@@ -386,9 +363,10 @@ public final class LogLoader {
         ProducerStates scratch = newProducers();
         recoveredProducers = Optional.of(scratch);
         ResumePointFile.decode(point.producers(), scratch::loadProducerEntry);
-        new ProducerStateLoader(segments, environment.clock())
-                .continueAt(scratch, origin.logStartOffset(), point.offset());
-        boolean hasSnapshot = scratch.latestSnapshotOffset().orElse(origin.logStartOffset()) == point.offset();
+        // The state is at the point already, so the truncation only deletes snapshots, and loads none.
+        scratch.setEndOffset(point.offset());
+        scratch.truncateAndReload(origin.logStartOffset(), point.offset());
+        boolean hasSnapshot = scratch.snapshots().latestOffset().orElse(origin.logStartOffset()) == point.offset();
         boolean wasLast = found.equals(segments.activeSegment()) && notes.isEmpty() && !truncated;
         if (hasSnapshot && wasLast && point.isSealedEndOf(found)) {
             epochs.markDurable();
@@ -424,11 +402,11 @@ public final class LogLoader {
         // Every start after a crash recovers the active segment, so its indexes can be overwritten in place.
         SegmentRecovery.Result result = isActive ? recovery.run() : recovery.runRepeatably();
         // Let the producer state drop the completed transactions.
-        scratch.onHighWatermarkUpdated(Long.MAX_VALUE);
+        scratch.transactions().dropDecidedBelow(Long.MAX_VALUE);
         if (!isActive || segment.size() >= SMALL_SEGMENT_BYTES) {
             // The snapshot saves reading this segment again. No flush is needed, because the checksum reveals an
             // incomplete snapshot.
-            Optional<File> unused = scratch.takeSnapshot(false);
+            scratch.takeSnapshot();
         }
         recovered.put(segment.baseOffset(), result);
         if (result.truncatedBytes() > 0) {

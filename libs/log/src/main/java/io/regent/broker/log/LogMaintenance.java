@@ -77,10 +77,8 @@ public final class LogMaintenance {
         synchronized (lock) {
             LogSegment fresh = store.roll(expectedNextOffset);
             // A snapshot at the segment's start lets recovery begin there. Its fsync waits for the flush below.
-            producers.updateMapEndOffset(fresh.baseOffset());
-            FileShortage.attempt("writing a producer snapshot", () -> {
-                Optional<File> unused = producers.takeSnapshot(false);
-            });
+            producers.setEndOffset(fresh.baseOffset());
+            FileShortage.attempt("writing a producer snapshot", producers::takeSnapshot);
             watermarks.limitToEnd();
             store.environment().later("flush-log", this::flushRolled, 0L);
             return fresh;
@@ -188,7 +186,7 @@ public final class LogMaintenance {
             store.truncateBeyondEnd();
             // Move the producer state past the log end, because a state that is exactly at the log end would not be
             // reloaded.
-            producers.updateMapEndOffset(end + 1);
+            producers.setEndOffset(end + 1);
             rebuildProducers(end);
         }
     }
@@ -398,7 +396,7 @@ public final class LogMaintenance {
             store.trimActive();
             snapshots.take();
             active = store.active();
-            snapshot = producers.latestSnapshotOffset();
+            snapshot = producers.snapshots().latestOffset();
             if (snapshot.isEmpty() && !producers.isEmpty() && store.space().explainsFailure()) {
                 // A start after a clean shutdown would conclude that the log has no producers.
                 throw store.space().full();
@@ -442,7 +440,7 @@ public final class LogMaintenance {
             // A stray log is never closed cleanly, and a preallocated file would keep its zeros.
             FileTimes.trim(store.active(), store.environment());
             store.renameDir(name);
-            producers.updateParentDir(store.dir());
+            producers.snapshots().movedTo(store.dir());
         }
     }
 
@@ -451,7 +449,7 @@ public final class LogMaintenance {
         synchronized (lock) {
             store.requireOpen();
             epochs.move(() -> store.renameDir(name), new File(store.logDir(), name));
-            producers.updateParentDir(store.dir());
+            producers.snapshots().movedTo(store.dir());
         }
     }
 

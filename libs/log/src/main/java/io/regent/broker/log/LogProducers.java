@@ -5,7 +5,6 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
@@ -14,9 +13,9 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  */
 public final class LogProducers {
     private final Object lock;
-    private final ProducerStateManager producers;
+    private final ProducerStates producers;
 
-    LogProducers(Object lock, ProducerStateManager producers) {
+    LogProducers(Object lock, ProducerStates producers) {
         this.lock = lock;
         this.producers = producers;
     }
@@ -36,15 +35,14 @@ public final class LogProducers {
     /** Whether the producer has a transaction open in this log. */
     public boolean hasOngoingTransaction(long producerId) {
         synchronized (lock) {
-            ProducerStateEntry entry = producers.activeProducers().get(producerId);
-            return entry != null && entry.currentTxnFirstOffset().isPresent();
+            return producers.transactionStart(producerId).isPresent();
         }
     }
 
     /** The first offset of the oldest transaction that has no marker in this log. */
     public OptionalLong firstUndecidedOffset() {
         synchronized (lock) {
-            return producers.firstUndecidedOffset();
+            return producers.transactions().firstOpenExcept(RecordBatch.NO_PRODUCER_ID);
         }
     }
 
@@ -78,12 +76,9 @@ public final class LogProducers {
      */
     public VerificationGuard startVerification(long producerId, int sequence, short epoch) {
         synchronized (lock) {
-            boolean enabled = producers.producerStateManagerConfig().transactionVerificationEnabled();
-            return !enabled || hasOngoingTransaction(producerId)
-                    ? VerificationGuard.SENTINEL
-                    : producers
-                            .maybeCreateVerificationStateEntry(producerId, sequence, epoch)
-                            .verificationGuard();
+            return producers.needsVerification(producerId)
+                    ? producers.startVerification(producerId, sequence, epoch).verificationGuard()
+                    : VerificationGuard.SENTINEL;
         }
     }
 

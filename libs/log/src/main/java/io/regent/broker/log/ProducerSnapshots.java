@@ -4,10 +4,7 @@ import io.regent.common.Blocking;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Optional;
 import org.apache.kafka.storage.internals.log.LogSegments;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
-import org.apache.kafka.storage.internals.log.SnapshotFile;
 
 /**
  * Takes extra snapshots of producer state within a segment, so that a truncation is quick. After a truncation, a
@@ -26,12 +23,12 @@ final class ProducerSnapshots {
     /** The number of snapshots to keep. One is not enough, because a truncation may go below the newest snapshot. */
     private static final int KEPT = 2;
 
-    private final ProducerStateManager producers;
+    private final ProducerStates producers;
     private final LogSegments segments;
     private final Deque<Long> taken = new ArrayDeque<>();
     private long bytesSince;
 
-    ProducerSnapshots(ProducerStateManager producers, LogSegments segments) {
+    ProducerSnapshots(ProducerStates producers, LogSegments segments) {
         this.producers = producers;
         this.segments = segments;
     }
@@ -52,25 +49,18 @@ final class ProducerSnapshots {
 
     /** Takes a snapshot unless the log end has one, without flushing it. */
     void take() throws IOException {
-        if (producers.takeSnapshot(false).isEmpty()) {
+        if (!producers.takeSnapshot()) {
             return;
         }
         // A truncation has deleted the snapshots from this offset on.
-        taken.removeIf(offset -> offset >= producers.mapEndOffset());
-        taken.add(producers.mapEndOffset());
+        taken.removeIf(offset -> offset >= producers.endOffset());
+        taken.add(producers.endOffset());
         if (taken.size() > KEPT) {
-            delete(taken.remove());
-        }
-    }
-
-    private void delete(long offset) throws IOException {
-        if (segments.contains(offset)) {
-            // A segment was rolled there, and the snapshot is deleted with that segment.
-            return;
-        }
-        Optional<SnapshotFile> snapshot = producers.removeAndMarkSnapshotForDeletion(offset);
-        if (snapshot.isPresent()) {
-            snapshot.get().deleteIfExists();
+            long oldest = taken.remove();
+            // If a segment was rolled there, the snapshot is deleted with that segment.
+            if (!segments.contains(oldest)) {
+                producers.snapshots().delete(oldest);
+            }
         }
     }
 }

@@ -2,7 +2,6 @@ package io.regent.broker.log;
 
 import io.regent.broker.log.batch.BatchChecks;
 import io.regent.common.ExpiryClock;
-import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +20,6 @@ import org.apache.kafka.storage.internals.log.CompletedTxn;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
 import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
 
 /**
  * Rebuilds the producer state at an offset by loading the newest earlier snapshot and replaying the records that
@@ -49,30 +47,23 @@ final class ProducerStateLoader {
     void rebuild(ProducerStates producers, long logStartOffset, long lastOffset, boolean cleanWithoutSnapshots)
             throws IOException {
         Set<Long> snapshotOffsets = snapshotOffsets(lastOffset);
-        if (cleanWithoutSnapshots && producers.latestSnapshotOffset().isEmpty()) {
+        if (cleanWithoutSnapshots && producers.snapshots().latestOffset().isEmpty()) {
             for (long offset : snapshotOffsets.stream().sorted().toList()) {
-                producers.updateMapEndOffset(offset);
-                snapshot(producers);
+                producers.setEndOffset(offset);
+                producers.takeSnapshot();
             }
             return;
         }
-        boolean nobodyToForget = producers.isEmpty() && producers.mapEndOffset() >= lastOffset;
-        producers.truncateAndReload(logStartOffset, lastOffset, clock.earlierMs());
-        if (lastOffset > producers.mapEndOffset() && !nobodyToForget) {
-            for (LogSegment segment : List.copyOf(segments.values(producers.mapEndOffset(), lastOffset))) {
+        boolean nobodyToForget = producers.isEmpty() && producers.endOffset() >= lastOffset;
+        producers.truncateAndReload(logStartOffset, lastOffset);
+        if (lastOffset > producers.endOffset() && !nobodyToForget) {
+            for (LogSegment segment : List.copyOf(segments.values(producers.endOffset(), lastOffset))) {
                 scan(producers, segment, logStartOffset, lastOffset, snapshotOffsets.contains(segment.baseOffset()));
             }
         }
-        producers.updateMapEndOffset(lastOffset);
+        producers.setEndOffset(lastOffset);
         producers.reloaded(segments, clock.earlierMs());
-        snapshot(producers);
-    }
-
-    /** Declares that the loaded producers are those as of an offset, and deletes the snapshots beyond that offset. */
-    void continueAt(ProducerStateManager producers, long logStartOffset, long offset) throws IOException {
-        // A state that is at the requested offset already loads no snapshot.
-        producers.updateMapEndOffset(offset);
-        producers.truncateAndReload(logStartOffset, offset, clock.earlierMs());
+        producers.takeSnapshot();
     }
 
     /**
@@ -89,21 +80,13 @@ final class ProducerStateLoader {
         return offsets;
     }
 
-    private static void snapshot(ProducerStateManager producers) throws IOException {
-        Optional<File> unused = producers.takeSnapshot(false);
-    }
-
     private void scan(
-            ProducerStateManager producers,
-            LogSegment segment,
-            long logStartOffset,
-            long lastOffset,
-            boolean snapshotFirst)
+            ProducerStates producers, LogSegment segment, long logStartOffset, long lastOffset, boolean snapshotFirst)
             throws IOException {
-        long from = Math.max(Math.max(segment.baseOffset(), producers.mapEndOffset()), logStartOffset);
-        producers.updateMapEndOffset(from);
+        long from = Math.max(Math.max(segment.baseOffset(), producers.endOffset()), logStartOffset);
+        producers.setEndOffset(from);
         if (snapshotFirst) {
-            snapshot(producers);
+            producers.takeSnapshot();
         }
         LogOffsetPosition start = segment.translateOffset(from);
         if (start != null) {
@@ -115,7 +98,7 @@ final class ProducerStateLoader {
      * Replays a range of the file. Producers may be waiting, so the file is read in large chunks instead of batch by
      * batch.
      */
-    private static void load(ProducerStateManager producers, FileRecords file, int start, int end) throws IOException {
+    private static void load(ProducerStates producers, FileRecords file, int start, int end) throws IOException {
         SegmentChunks chunks = new SegmentChunks(Math.clamp(end - start, 1, CHUNK_BYTES), bytes -> {});
         int position = start;
         while (position < end) {
@@ -137,7 +120,7 @@ final class ProducerStateLoader {
         return position == null ? segment.size() : position.position;
     }
 
-    private static void load(ProducerStateManager producers, Records records) {
+    private static void load(ProducerStates producers, Records records) {
         Map<Long, ProducerAppendInfo> loaded = new HashMap<>();
         List<CompletedTxn> completed = new ArrayList<>();
         for (RecordBatch batch : records.batches()) {

@@ -1,192 +1,184 @@
 package io.regent.broker.log;
 
-import java.io.File;
+import io.regent.common.Invariant;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.util.Collection;
+import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.CompletedTxn;
 import org.apache.kafka.storage.internals.log.CorruptSnapshotException;
-import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogSegments;
 import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
-import org.apache.kafka.storage.internals.log.SnapshotFile;
+import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.TxnMetadata;
 import org.apache.kafka.storage.internals.log.VerificationStateEntry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Kafka's producer state, kept within the {@link ProducerBudget}. Called while the log loads, or under its lock.
+ * The state of a log's producers and transactions after all records below {@link #endOffset}, kept within the
+ * {@link ProducerBudget}. Called while the log loads, or under its lock, unless a method says otherwise.
  *
- * <p>A verification with the coordinator (KIP-890) does not expire while a batch may be waiting for it: the batch would
- * be refused with an error that clients treat as fatal. Kafka counts producer.id.expiration.ms on the wall clock, and
- * from a producer's first attempt.
+ * <p>An append has three steps. {@link #prepareUpdate} returns an object that checks a producer's batches,
+ * {@link #update} applies them once they are written, and {@link #completeTxn} ends a transaction once it is indexed.
+ * Nothing can be undone, so after a truncation the state is loaded from a snapshot, and later records are replayed.
+ *
+ * <p>Invariant: between appends, a transaction is open exactly if its producer's entry has its first offset. A
+ * violation fails the append or the truncation, and a failed append rebuilds the state from the log.
  */
-final class ProducerStates extends ProducerStateManager {
+final class ProducerStates {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerStates.class);
 
     /** A log with so few producers is not what fills the heap, and keeps them even beyond the ceiling. */
     private static final int FEW_PRODUCERS = 16;
 
+    /** A transaction is late if it is still open this long after the longest timeout. Kafka has the same margin. */
+    private static final long LATE_MARGIN_MS = TimeUnit.MINUTES.toMillis(5);
+
+    /** Where updates come from, which decides how the budget counts and limits new producers. */
+    private enum Phase {
+        /** The log is being opened, until {@link #share}. */
+        LOADING,
+        /** An open log replays its own records, from {@link #truncateAndReload} until {@link #reloaded}. */
+        RELOADING,
+        /** The last update came from the leader, or there was none since the state was loaded. */
+        FOLLOWING,
+        /** The last update came from a client or a coordinator, so the broker can slow new producers. */
+        LEADING
+    }
+
+    /**
+     * A verification with the coordinator (KIP-890). Its expiry counts from the last attempt, on the monotonic clock,
+     * because a batch whose verification has expired is refused with an error that clients treat as fatal.
+     */
     private record Verification(VerificationStateEntry entry, long lastAttemptMs) {}
 
-    private final Map<Long, Verification> verifications = new HashMap<>();
+    private final TopicPartition topicPartition;
+    private final ProducerStateManagerConfig config;
+    private final int maxTransactionTimeoutMs;
     private final Time time;
-    private final DiskSpace space;
-    private File dir;
     private final ProducerBudget budget;
-    private final ProducerTable table = new ProducerTable(this);
-    private final TransactionAges ages = new TransactionAges();
+    private final SnapshotFiles snapshots;
+    private final ProducerTable table = new ProducerTable();
+    private final UnstableTransactions transactions = new UnstableTransactions();
+    private final Map<Long, Verification> verifications = new HashMap<>();
 
-    /** Empty while the log loads, when only the loading thread may use the state. */
+    /** The budget's access. It is empty while the log loads, when only the loading thread may use the state. */
     private volatile Optional<Shared> shared = Optional.empty();
 
-    /** Whether the last update came from a client, which the broker can slow. */
-    private boolean leads;
+    private Phase phase = Phase.LOADING;
+    private long endOffset;
 
-    private boolean reloading;
+    /** The offset of the latest snapshot, or else the log start. Only a state beyond it needs a new snapshot. */
+    private long savedUpTo;
 
     /** The last offset of the producers that were forgotten as idle. A reload would bring them back. */
     private long forgottenUpTo = -1;
 
-    /** Keeps a log whose open transactions alone exceed its share from searching after each new producer. */
+    /** The table size above which {@link #trim} runs. It rises, so that not every new producer causes a search. */
     private int nextTrimAbove = FEW_PRODUCERS;
 
-    /** The offsets of the snapshots that Kafka's class has not seen yet; see {@link #listed}. */
-    private final NavigableSet<Long> unlisted = new TreeSet<>();
-
-    ProducerStates(TopicPartition topicPartition, File dir, LogEnvironment environment) throws IOException {
-        this(topicPartition, dir, environment, environment.spaceIn(dir.getParent()));
-    }
-
-    private ProducerStates(TopicPartition topicPartition, File dir, LogEnvironment environment, DiskSpace space)
-            throws IOException {
-        super(
-                topicPartition,
-                dir,
-                environment.maxTransactionTimeoutMs(),
-                environment.producerConfig(),
-                environment.time());
+    /** Creates an empty state at offset 0. The listing must show all snapshots of the log. */
+    ProducerStates(TopicPartition topicPartition, LogListing listing, LogEnvironment environment) {
+        this.topicPartition = topicPartition;
+        this.config = environment.producerConfig();
+        this.maxTransactionTimeoutMs = environment.maxTransactionTimeoutMs();
         this.time = environment.time();
-        this.space = space;
-        this.dir = dir;
         this.budget = environment.producerBudget();
+        this.snapshots =
+                new SnapshotFiles(listing, environment.spaceIn(listing.dir().getParent()));
         budget.register(this);
     }
 
+    SnapshotFiles snapshots() {
+        return snapshots;
+    }
+
+    long endOffset() {
+        return endOffset;
+    }
+
+    void setEndOffset(long offset) {
+        endOffset = offset;
+    }
+
+    Map<Long, ProducerStateEntry> activeProducers() {
+        return table.byId();
+    }
+
+    Optional<ProducerStateEntry> lastEntry(long producerId) {
+        return table.get(producerId);
+    }
+
+    /** Returns the number of producers. Any thread may call it. */
+    int producerIdCount() {
+        return table.size();
+    }
+
+    boolean isEmpty() {
+        return table.size() == 0 && !transactions.hasDecided();
+    }
+
+    /** Returns the first offset of the producer's open transaction, if it has one. */
+    OptionalLong transactionStart(long producerId) {
+        return table.get(producerId)
+                .map(ProducerStateEntry::currentTxnFirstOffset)
+                .orElse(OptionalLong.empty());
+    }
+
+    UnstableTransactions transactions() {
+        return transactions;
+    }
+
+    /** Writes a snapshot without flushing it. Returns false if none is needed, or if the disk is full. */
+    boolean takeSnapshot() throws IOException {
+        if (endOffset <= savedUpTo || !snapshots.write(endOffset, table.byId().values())) {
+            return false;
+        }
+        savedUpTo = endOffset;
+        return true;
+    }
+
+    /** Follows the log start. The producers of the deleted records stay, since they may still retry. */
+    void startAt(long logStartOffset) {
+        transactions.dropDecidedBelow(logStartOffset);
+        endOffset = Math.max(endOffset, logStartOffset);
+        savedUpTo = snapshots.latestOffset().orElse(logStartOffset);
+    }
+
     /**
-     * Creates the state of a log whose snapshots are known. Kafka's class would list the directory and examine each
-     * file, so it is shown the directory only when a snapshot is first written, loaded or deleted.
+     * Deletes the snapshots outside the log. Unless the state is at the log end already, it returns to the latest
+     * intact snapshot or to the log start. The caller then replays the later records, and calls {@link #reloaded}.
      */
-    static ProducerStates listed(TopicPartition topicPartition, LogListing listing, LogEnvironment environment)
-            throws IOException {
-        ProducerStates states = new ProducerStates(
-                topicPartition,
-                new File(listing.dir(), "absent"),
-                environment,
-                environment.spaceIn(listing.dir().getParent()));
-        states.updateParentDir(listing.dir());
-        states.unlisted.addAll(listing.snapshots().keySet());
-        return states;
-    }
-
-    private void listSnapshots() throws IOException {
-        if (!unlisted.isEmpty()) {
-            // This reads the directory, and keeps the snapshots at the given offsets.
-            removeStraySnapshots(unlisted);
-        }
-    }
-
-    @Override
-    public void removeStraySnapshots(Collection<Long> keptOffsets) throws IOException {
-        super.removeStraySnapshots(keptOffsets);
-        unlisted.clear();
-    }
-
-    @Override
-    public OptionalLong latestSnapshotOffset() {
-        return unlisted.isEmpty() ? super.latestSnapshotOffset() : OptionalLong.of(unlisted.last());
-    }
-
-    @Override
-    public void updateParentDir(File parentDir) {
-        super.updateParentDir(parentDir);
-        dir = parentDir;
-    }
-
-    /** Takes no snapshot on a full disk, since the state can be rebuilt from the records. */
-    @Override
-    public Optional<File> takeSnapshot(boolean sync) throws IOException {
-        listSnapshots();
-        try {
-            return space.is(SpaceLevel.FULL) ? Optional.empty() : super.takeSnapshot(sync);
-        } catch (IOException e) {
-            if (!space.explainsFailure()) {
-                throw e;
-            }
-            Files.deleteIfExists(
-                    LogFileUtils.producerSnapshotFile(dir, mapEndOffset()).toPath());
-            return Optional.empty();
-        }
-    }
-
-    @Override
-    public void truncateAndReload(long logStartOffset, long logEndOffset, long nowMs) throws IOException {
-        boolean deletes = unlisted.floor(logStartOffset) != null || unlisted.higher(logEndOffset) != null;
-        if (deletes || logEndOffset != mapEndOffset()) {
-            listSnapshots();
-        }
-        boolean reloads = logEndOffset != mapEndOffset();
-        // At the requested offset, Kafka's class only deletes snapshots. It would load one into the heap as a whole.
-        updateMapEndOffset(logEndOffset);
-        super.truncateAndReload(logStartOffset, logEndOffset, nowMs);
-        if (reloads) {
-            reloading = true;
-            leads = false;
+    void truncateAndReload(long logStartOffset, long logEndOffset) throws IOException {
+        snapshots.deleteIf(offset -> offset <= logStartOffset || offset > logEndOffset);
+        if (endOffset != logEndOffset) {
+            phase = shared.isPresent() ? Phase.RELOADING : Phase.LOADING;
             forgottenUpTo = Math.min(forgottenUpTo, logEndOffset - 1);
-            clear();
-            updateMapEndOffset(loadLatestSnapshot().orElse(logStartOffset));
-            // This makes Kafka's class note which snapshot is the latest now.
-            onLogStartOffsetIncremented(logStartOffset);
+            table.clear();
+            transactions.clear();
+            endOffset = loadLatestSnapshot().orElse(logStartOffset);
         }
-    }
-
-    private void clear() {
-        table.clear();
-        while (firstUndecidedOffset().isPresent()) {
-            long start = firstUndecidedOffset().getAsLong();
-            // The ages stay until the reload has shown which transactions are left.
-            super.completeTxn(new CompletedTxn(RecordBatch.NO_PRODUCER_ID, start, start, true));
-        }
-        onHighWatermarkUpdated(Long.MAX_VALUE);
+        startAt(logStartOffset);
     }
 
     private OptionalLong loadLatestSnapshot() throws IOException {
-        while (latestSnapshotOffset().isPresent()) {
-            long offset = latestSnapshotOffset().getAsLong();
-            File file = fetchSnapshot(offset).orElseThrow();
+        while (snapshots.latestOffset().isPresent()) {
+            long offset = snapshots.latestOffset().getAsLong();
             try {
-                SnapshotReader.read(file, this::loadProducerEntry);
+                SnapshotFormat.read(snapshots.fileAt(offset), this::loadProducerEntry);
                 return OptionalLong.of(offset);
-            } catch (CorruptSnapshotException e) {
-                LOG.warn("Failed to load producer snapshot from '{}': {}", file, e.getMessage());
-                Files.deleteIfExists(file.toPath());
-                Optional<SnapshotFile> unused = removeAndMarkSnapshotForDeletion(offset);
+            } catch (CorruptSnapshotException | NoSuchFileException e) {
+                LOG.warn("Failed to load producer snapshot from '{}': {}", snapshots.fileAt(offset), e.toString());
+                snapshots.delete(offset);
             }
         }
         return OptionalLong.empty();
@@ -194,14 +186,16 @@ final class ProducerStates extends ProducerStateManager {
 
     /** Ends what {@link #truncateAndReload} began, once the records after the snapshot are replayed. */
     void reloaded(LogSegments segments, long nowMs) {
-        ages.retain(activeProducers().values().stream()
-                .flatMap(entry -> entry.currentTxnFirstOffset().stream().boxed())
-                .collect(Collectors.toSet()));
-        if (reloading && shared.isPresent()) {
+        transactions.dropUnusedAges();
+        if (phase == Phase.RELOADING) {
+            phase = Phase.FOLLOWING;
             table.forget(entry -> entry.lastDataOffset() >= 0 && entry.lastDataOffset() <= forgottenUpTo);
             dateLoadedProducers(segments, nowMs);
+            for (TxnMetadata open : transactions.open()) {
+                boolean isKnown = transactionStart(open.producerId).orElse(-1) == open.firstOffset.messageOffset;
+                Invariant.check(isKnown, "The entry of its producer must have the open transaction %s", open);
+            }
         }
-        reloading = false;
     }
 
     /**
@@ -212,59 +206,67 @@ final class ProducerStates extends ProducerStateManager {
         if (table.size() == 0) {
             return;
         }
-        ages.dateBy(segments, nowMs, time.hiResClockMs());
+        transactions.dateBy(segments, nowMs, time.hiResClockMs());
         long lastWriteMs = segments.activeSegment().lastModified();
         long nowNs = time.nanoseconds();
         table.forgettable().forEach(entry -> {
             long idleMs = Math.max(0, nowMs - Math.max(lastWriteMs, entry.lastTimestamp()));
             // A nanosecond for each later offset keeps producers with the same estimate in the order of the log.
-            long laterOffsets = Math.min(mapEndOffset() - entry.lastDataOffset(), Integer.MAX_VALUE);
+            long laterOffsets = Math.min(endOffset - entry.lastDataOffset(), Integer.MAX_VALUE);
             entry.setIdleSince(nowNs - TimeUnit.MILLISECONDS.toNanos(idleMs) - laterOffsets);
         });
         removeExpiredProducers(nowMs);
     }
 
-    @Override
-    public void loadProducerEntry(ProducerStateEntry entry) {
-        super.loadProducerEntry(entry);
-        added(entry);
-        entry.currentTxnFirstOffset().ifPresent(offset -> ages.opened(offset, time.hiResClockMs()));
+    /** Adds a producer that was stored in a file. */
+    void loadProducerEntry(ProducerStateEntry entry) {
+        add(entry);
+        entry.currentTxnFirstOffset()
+                .ifPresent(
+                        offset -> transactions.begin(new TxnMetadata(entry.producerId(), offset), time.hiResClockMs()));
     }
 
-    @Override
-    public ProducerAppendInfo prepareUpdate(long producerId, AppendOrigin origin) {
-        leads = origin != AppendOrigin.REPLICATION;
-        return super.prepareUpdate(producerId, origin);
+    ProducerAppendInfo prepareUpdate(long producerId, AppendOrigin origin) {
+        if (origin != AppendOrigin.REPLICATION) {
+            phase = Phase.LEADING;
+        } else if (phase == Phase.LEADING) {
+            phase = Phase.FOLLOWING;
+        }
+        ProducerStateEntry last = table.get(producerId).orElseGet(() -> ProducerStateEntry.empty(producerId));
+        return new ProducerAppendInfo(topicPartition, producerId, last, origin, verification(producerId));
     }
 
-    @Override
-    public void update(ProducerAppendInfo update) {
-        super.update(update);
+    void update(ProducerAppendInfo update) {
+        assert Invariant.holds(update.producerId() >= 0, "Only a batch with a producer id changes a producer");
         for (TxnMetadata started : update.startedTransactions()) {
-            ages.opened(started.firstOffset.messageOffset, time.hiResClockMs());
+            transactions.begin(started, time.hiResClockMs());
         }
-        if (table.hasGrown()) {
-            added(update.toEntry());
+        if (!table.update(update.toEntry())) {
+            add(update.toEntry());
         }
     }
 
-    @Override
-    public void completeTxn(CompletedTxn completed) {
-        super.completeTxn(completed);
-        ages.ended(completed.firstOffset);
+    /** Returns the last stable offset that follows from a transaction's end, for the index of aborted transactions. */
+    long lastStableOffset(CompletedTxn ending) {
+        return transactions.firstOpenExcept(ending.producerId).orElse(ending.lastOffset + 1);
     }
 
-    /** Any thread may call it. Unlike Kafka's class, it takes the time of the monotonic clock. */
-    @Override
-    public boolean hasLateTransaction(long nowMs) {
-        return ages.oldestMs(nowMs) > maxTransactionTimeoutMs() + LATE_TRANSACTION_BUFFER_MS;
+    void completeTxn(CompletedTxn completed) {
+        transactions.decide(completed);
     }
 
-    private void added(ProducerStateEntry entry) {
+    /**
+     * Whether an open transaction should have timed out by {@code nowMs} of the monotonic clock. Any thread may ask.
+     */
+    boolean hasLateTransaction(long nowMs) {
+        return transactions.oldestMs(nowMs) > maxTransactionTimeoutMs + LATE_MARGIN_MS;
+    }
+
+    private void add(ProducerStateEntry entry) {
         table.put(entry, time.nanoseconds());
-        if (shared.isEmpty()) {
+        if (phase == Phase.LOADING) {
             budget.stateLoaded();
-        } else if (!reloading) {
+        } else if (phase != Phase.RELOADING) {
             budget.stateAppended();
         }
         if (table.size() > nextTrimAbove) {
@@ -275,7 +277,7 @@ final class ProducerStates extends ProducerStateManager {
     /** Keeps only the newest producers if the log is beyond its share of the ceiling, and cannot slow them. */
     private void trim() {
         long most = Math.max(FEW_PRODUCERS, budget.mostPerLog());
-        if (leads || table.size() <= most) {
+        if (phase == Phase.LEADING || table.size() <= most) {
             return;
         }
         long[] offsets = table.forgettable()
@@ -286,7 +288,7 @@ final class ProducerStates extends ProducerStateManager {
         long surplus = offsets.length - (most - most / 8);
         if (surplus > 0) {
             long lastOffset = offsets[(int) surplus - 1];
-            // All producers of a log that is being copied look new, and only timestamps tell the others from them.
+            // While an old log is copied, none of its producers looks idle. Only timestamps show which are recent.
             long lastMs = budget.hasRoomForRecent(table.size())
                     ? time.milliseconds() - ProducerBudget.RETRY_WINDOW.toMillis()
                     : Long.MAX_VALUE;
@@ -298,64 +300,56 @@ final class ProducerStates extends ProducerStateManager {
         nextTrimAbove = table.size() + table.size() / 8;
     }
 
-    @Override
-    public int producerIdCount() {
-        return table.size();
-    }
-
-    @Override
-    public void truncateFullyAndStartAt(long offset) throws IOException {
-        listSnapshots();
+    void truncateFullyAndStartAt(long offset) throws IOException {
         table.clear();
-        ages.clear();
+        transactions.clear();
+        transactions.dropUnusedAges();
+        snapshots.deleteIf(any -> true);
         forgottenUpTo = -1;
-        super.truncateFullyAndStartAt(offset);
+        savedUpTo = offset;
+        endOffset = offset;
     }
 
-    @Override
-    public Optional<SnapshotFile> removeAndMarkSnapshotForDeletion(long offset) throws IOException {
-        listSnapshots();
-        return super.removeAndMarkSnapshotForDeletion(offset);
+    /** Whether the coordinator must confirm the producer's next transactional batch, which begins a transaction. */
+    boolean needsVerification(long producerId) {
+        return config.transactionVerificationEnabled()
+                && transactionStart(producerId).isEmpty();
     }
 
-    @Override
-    public VerificationStateEntry maybeCreateVerificationStateEntry(long producerId, int sequence, short epoch) {
+    /** Begins the producer's verification, or records another attempt of the one that has begun. */
+    VerificationStateEntry startVerification(long producerId, int sequence, short epoch) {
         VerificationStateEntry entry = Objects.requireNonNullElseGet(
-                verificationStateEntry(producerId),
-                () -> new VerificationStateEntry(time.milliseconds(), sequence, epoch));
+                verification(producerId), () -> new VerificationStateEntry(time.milliseconds(), sequence, epoch));
         entry.maybeUpdateLowestSequenceAndEpoch(sequence, epoch);
         verifications.put(producerId, new Verification(entry, time.hiResClockMs()));
         return entry;
     }
 
-    /** @return null when there is none */
-    @Override
-    public VerificationStateEntry verificationStateEntry(long producerId) {
+    /** Returns the producer's verification, or null if none has begun. */
+    VerificationStateEntry verification(long producerId) {
         Verification verification = verifications.get(producerId);
         return verification == null ? null : verification.entry();
     }
 
-    @Override
-    public void clearVerificationStateEntry(long producerId) {
+    void clearVerification(long producerId) {
         verifications.remove(producerId);
     }
 
-    @Override
-    public void removeExpiredProducers(long nowMs) {
-        long expirationMs = producerStateManagerConfig().producerIdExpirationMs();
-        // A record may have any timestamp, so that alone does not show that its producer will not retry it.
+    void removeExpiredProducers(long nowMs) {
+        long expirationMs = config.producerIdExpirationMs();
+        // A record may have any timestamp, so an old timestamp does not prove that its producer will not retry.
         long minIdleNs = Math.min(TimeUnit.MILLISECONDS.toNanos(expirationMs), ProducerBudget.RETRY_WINDOW.toNanos());
         long nowNs = time.nanoseconds();
         table.noteWrites(nowNs);
-        table.forget(entry ->
-                entry.lastTimestamp() <= nowMs - expirationMs && ProducerTable.idleNs(entry, nowNs) >= minIdleNs);
-        long keptMs = Math.max(expirationMs, maxTransactionTimeoutMs());
+        table.forget(entry -> entry.lastTimestamp() <= nowMs - expirationMs && entry.idleNs(nowNs) >= minIdleNs);
+        long keptMs = Math.max(expirationMs, maxTransactionTimeoutMs);
         long oldestMs = time.hiResClockMs() - keptMs;
         verifications.values().removeIf(verification -> verification.lastAttemptMs() <= oldestMs);
     }
 
     /** Ends the loading. From now on, the budget may use the state under the given lock. */
     void share(Object lock, SegmentStore store) {
+        phase = Phase.FOLLOWING;
         shared = Optional.of(new Shared(lock, store));
     }
 
@@ -392,7 +386,8 @@ final class ProducerStates extends ProducerStateManager {
 
         long[] idleTimesNs(long atNs, long minIdleNs) {
             synchronized (lock) {
-                return table.idleTimesNs(atNs)
+                return table.forgettable()
+                        .mapToLong(entry -> entry.idleNs(atNs))
                         .filter(idleNs -> idleNs >= minIdleNs)
                         .toArray();
             }
@@ -402,7 +397,7 @@ final class ProducerStates extends ProducerStateManager {
         int forgetIdle(long atNs, long minIdleNs) {
             synchronized (lock) {
                 int before = table.size();
-                long lastOffset = table.forget(entry -> ProducerTable.idleNs(entry, atNs) >= minIdleNs);
+                long lastOffset = table.forget(entry -> entry.idleNs(atNs) >= minIdleNs);
                 forgottenUpTo = Math.max(forgottenUpTo, lastOffset);
                 return before - table.size();
             }

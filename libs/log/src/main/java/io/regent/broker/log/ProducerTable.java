@@ -1,54 +1,37 @@
 package io.regent.broker.log;
 
-import java.lang.reflect.Field;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.apache.kafka.storage.internals.log.BatchMetadata;
+import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
 
 /**
  * The producers of one log, and since when each is idle. Called under the partition log's lock, except for
  * {@link #size}.
  *
- * <p>Kafka's class removes producers only by the timestamps of their records, which clients choose, and its hash table
- * never shrinks. So this class works on that private table.
+ * <p>Idle times are measured on the broker's monotonic clock, because clients choose the timestamps of their records.
  */
 final class ProducerTable {
-    private static final Field TABLE = tableField();
-
-    /** A table that never had more entries is not worth replacing. */
+    /** A hash map never shrinks, so a mostly empty one is replaced if it once had more entries than this. */
     private static final int SMALL_TABLE = 256;
 
-    /** A producer's state. A write only sets a flag, and the next look at the entry turns that flag into a time. */
+    /** A producer's state. A write only sets a flag, which {@link #noteWrites} later turns into a time. */
     static final class Entry extends ProducerStateEntry {
         private long idleSinceNs;
         private boolean hasWritten;
 
-        Entry(ProducerStateEntry state, long nowNs) {
-            super(
-                    state.producerId(),
-                    state.producerEpoch(),
-                    state.coordinatorEpoch(),
-                    state.lastTimestamp(),
-                    state.currentTxnFirstOffset(),
-                    Optional.empty());
-            this.idleSinceNs = nowNs;
-            for (BatchMetadata batch : state.batchMetadata()) {
-                addBatch(state.producerEpoch(), batch.lastSeq, batch.lastOffset, batch.offsetDelta, batch.timestamp);
-            }
-            // Adding a batch has replaced the timestamp, which may have been that of a marker.
-            super.update(state.withProducerIdAndBatchMetadata(state.producerId(), Optional.empty()));
+        private Entry(long producerId) {
+            super(producerId, RecordBatch.NO_PRODUCER_EPOCH, -1, -1, OptionalLong.empty(), Optional.empty());
         }
 
-        @Override
-        public void update(ProducerStateEntry next) {
-            super.update(next);
-            hasWritten = true;
+        /** Returns for how long the producer had at least been idle at {@code atNs}. */
+        long idleNs(long atNs) {
+            return hasWritten ? 0 : atNs - idleSinceNs;
         }
 
         void setIdleSince(long sinceNs) {
@@ -57,59 +40,46 @@ final class ProducerTable {
         }
     }
 
-    private final ProducerStateManager owner;
-    private Map<Long, Entry> entries;
+    private Map<Long, Entry> entries = new HashMap<>();
     private int largestSize;
     private volatile int size;
-
-    @SuppressWarnings("unchecked") // The owner lets this class replace each entry that Kafka's class adds.
-    ProducerTable(ProducerStateManager owner) {
-        this.owner = owner;
-        try {
-            this.entries = (Map<Long, Entry>) TABLE.get(owner);
-        } catch (IllegalAccessException e) {
-            throw new LinkageError("Cannot read Kafka's table of producers", e);
-        }
-    }
-
-    private static Field tableField() {
-        try {
-            Field field = ProducerStateManager.class.getDeclaredField("producers");
-            field.setAccessible(true);
-            return field;
-        } catch (NoSuchFieldException e) {
-            throw new LinkageError("This version of Kafka's ProducerStateManager is not supported", e);
-        }
-    }
 
     int size() {
         return size;
     }
 
-    /** Whether Kafka's class has added an entry, which {@link #put} must replace. */
-    boolean hasGrown() {
-        return entries.size() > size;
+    Optional<ProducerStateEntry> get(long producerId) {
+        return Optional.ofNullable(entries.get(producerId));
     }
 
+    Map<Long, ProducerStateEntry> byId() {
+        return Collections.unmodifiableMap(entries);
+    }
+
+    /** Moves the batches of {@code next} to their producer's entry. Returns false if the producer has no entry. */
+    boolean update(ProducerStateEntry next) {
+        Entry entry = entries.get(next.producerId());
+        if (entry != null) {
+            entry.update(next);
+            entry.hasWritten = true;
+        }
+        return entry != null;
+    }
+
+    /** Adds a producer that is idle from now on. The batches of {@code state} are moved to the new entry. */
     void put(ProducerStateEntry state, long nowNs) {
-        entries.put(state.producerId(), new Entry(state, nowNs));
+        Entry entry = new Entry(state.producerId());
+        entry.update(state);
+        entry.setIdleSince(nowNs);
+        entries.put(state.producerId(), entry);
         size = entries.size();
         largestSize = Math.max(largestSize, size);
     }
 
-    /** Returns the producers that have no open transaction. No other is ever forgotten. */
+    /** Returns the producers that have no open transaction. No other producer is ever forgotten. */
     Stream<Entry> forgettable() {
         return entries.values().stream()
                 .filter(entry -> entry.currentTxnFirstOffset().isEmpty());
-    }
-
-    /** Returns for how long each forgettable producer had at least been idle at {@code atNs}. */
-    LongStream idleTimesNs(long atNs) {
-        return forgettable().mapToLong(entry -> idleNs(entry, atNs));
-    }
-
-    static long idleNs(Entry entry, long atNs) {
-        return entry.hasWritten ? 0 : atNs - entry.idleSinceNs;
     }
 
     /** Lets the idle time begin now for all producers that have written since the last call. */
@@ -126,7 +96,8 @@ final class ProducerTable {
         }
         size = entries.size();
         if (largestSize > SMALL_TABLE && size < largestSize / 4) {
-            shrink();
+            entries = new HashMap<>(entries);
+            largestSize = size;
         }
         return lastOffset;
     }
@@ -134,16 +105,5 @@ final class ProducerTable {
     void clear() {
         entries.clear();
         size = 0;
-    }
-
-    private void shrink() {
-        Map<Long, Entry> smaller = new HashMap<>(entries);
-        try {
-            TABLE.set(owner, smaller);
-            entries = smaller;
-        } catch (IllegalAccessException e) {
-            // A JVM may forbid changing a final field. The table then keeps its empty slots.
-        }
-        largestSize = size;
     }
 }

@@ -17,7 +17,6 @@ import org.apache.kafka.storage.internals.log.CompletedTxn;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.apache.kafka.storage.internals.log.VerificationStateEntry;
 
@@ -27,10 +26,10 @@ import org.apache.kafka.storage.internals.log.VerificationStateEntry;
  * append; the caller applies the {@link Outcome} afterwards.
  */
 final class ProducerValidation {
-    private final ProducerStateManager producers;
+    private final ProducerStates producers;
     private final DuplicateSearch earlier;
 
-    ProducerValidation(ProducerStateManager producers, DuplicateSearch earlier) {
+    ProducerValidation(ProducerStates producers, DuplicateSearch earlier) {
         this.producers = producers;
         this.earlier = earlier;
     }
@@ -75,7 +74,7 @@ final class ProducerValidation {
                 changes.add(batch, anySequence ? AppendOrigin.COORDINATOR : origin, transactionStart);
                 if (batch.isTransactional()) {
                     // The transaction is open or over now; a later transaction needs a verification of its own.
-                    producers.clearVerificationStateEntry(batch.producerId());
+                    producers.clearVerification(batch.producerId());
                 }
             }
             position += batch.sizeInBytes();
@@ -133,17 +132,17 @@ final class ProducerValidation {
 
     private void requireVerified(RecordBatch batch, AppendOrigin origin, VerificationGuard guard) {
         boolean fromOutside = origin == AppendOrigin.CLIENT || origin == AppendOrigin.COORDINATOR;
-        if (!fromOutside || !batch.isTransactional() || batch.isControlBatch() || hasOpen(batch.producerId())) {
+        if (!fromOutside || !batch.isTransactional() || batch.isControlBatch()) {
+            return;
+        }
+        if (!producers.needsVerification(batch.producerId())) {
             return;
         }
         if (hasOlderEpoch(batch)) {
             // The next check rejects an old epoch with its own error. INVALID_TXN_STATE would be fatal to the client.
             return;
         }
-        if (!producers.producerStateManagerConfig().transactionVerificationEnabled()) {
-            return;
-        }
-        VerificationStateEntry begun = producers.verificationStateEntry(batch.producerId());
+        VerificationStateEntry begun = producers.verification(batch.producerId());
         if (begun == null || !begun.verificationGuard().verify(guard)) {
             throw new InvalidTxnStateException("A transactional record of producer " + batch.producerId()
                     + " is not part of a transaction that the coordinator has verified");
@@ -154,7 +153,7 @@ final class ProducerValidation {
         if (followsLast(batch)) {
             // The lower sequence number belonged to a late duplicate, which is never retried. Clear the entry, or
             // Kafka's sequence check would keep expecting that batch.
-            producers.clearVerificationStateEntry(batch.producerId());
+            producers.clearVerification(batch.producerId());
         } else {
             // All clients retry NOT_ENOUGH_REPLICAS, and it has no side effects. Some clients abort the
             // transaction after a sequence error.
@@ -186,10 +185,5 @@ final class ProducerValidation {
                 .lastEntry(batch.producerId())
                 .filter(last -> batch.producerEpoch() < last.producerEpoch())
                 .isPresent();
-    }
-
-    boolean hasOpen(long producerId) {
-        var entry = producers.activeProducers().get(producerId);
-        return entry != null && entry.currentTxnFirstOffset().isPresent();
     }
 }

@@ -8,7 +8,6 @@ import java.util.Optional;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.OffsetIndex;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
 
 /**
  * Moves the {@link ResumePoint} of an open log. Any thread may call it.
@@ -19,7 +18,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManager;
  */
 public final class ResumePoints {
     private final SegmentStore store;
-    private final ProducerStateManager producers;
+    private final ProducerStates producers;
 
     /** Where recovery would begin. No valid point in the file lies beyond it. */
     private volatile LogOffsetMetadata published;
@@ -28,7 +27,7 @@ public final class ResumePoints {
     @GuardedBy("this")
     private Draft current;
 
-    ResumePoints(SegmentStore store, ProducerStateManager producers, Optional<LogOffsetMetadata> stored) {
+    ResumePoints(SegmentStore store, ProducerStates producers, Optional<LogOffsetMetadata> stored) {
         this.store = store;
         this.producers = producers;
         this.published = stored.orElseGet(() -> beforeSegmentOf(store, store.recoveryPoint()));

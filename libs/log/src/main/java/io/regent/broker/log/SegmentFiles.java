@@ -18,7 +18,6 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.SnapshotFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,11 +115,11 @@ public final class SegmentFiles {
     }
 
     /** Removes the producer snapshots of segments that are gone. */
-    void deleteSnapshotsLater(ProducerStateManager producers, Collection<LogSegment> gone, String logDir, long delayMs)
+    void deleteSnapshotsLater(ProducerStates producers, Collection<LogSegment> gone, String logDir, long delayMs)
             throws IOException {
         List<SnapshotFile> snapshots = new ArrayList<>();
         for (LogSegment segment : gone) {
-            producers.removeAndMarkSnapshotForDeletion(segment.baseOffset()).ifPresent(snapshots::add);
+            producers.snapshots().retire(segment.baseOffset()).ifPresent(snapshots::add);
         }
         if (snapshots.isEmpty()) {
             return;

@@ -20,7 +20,6 @@ import org.apache.kafka.storage.internals.log.CompletedTxn;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegmentOffsetOverflowException;
 import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +40,7 @@ final class SegmentRecovery {
 
     private final LogSegment segment;
     private final int indexInterval;
-    private final ProducerStateManager producers;
+    private final ProducerStates producers;
     private final LogEpochs epochs;
     private final long flushedTo;
 
@@ -69,8 +68,7 @@ final class SegmentRecovery {
      * @param producers the state at the segment's base offset, which advances with the batches
      * @param flushedTo the offset below which the records are known to have reached the disk
      */
-    SegmentRecovery(
-            LogSegment segment, int indexInterval, ProducerStateManager producers, LogEpochs epochs, long flushedTo) {
+    SegmentRecovery(LogSegment segment, int indexInterval, ProducerStates producers, LogEpochs epochs, long flushedTo) {
         this.segment = segment;
         this.indexInterval = indexInterval;
         this.producers = producers;
@@ -205,7 +203,7 @@ final class SegmentRecovery {
         if (batch.hasProducerId()) {
             updateProducer(batch);
         }
-        producers.updateMapEndOffset(batch.nextOffset());
+        producers.setEndOffset(batch.nextOffset());
     }
 
     private void index(RecordBatch batch, IndexWriter offsets, IndexWriter times) throws IOException {
@@ -243,7 +241,7 @@ final class SegmentRecovery {
             segment.updateTxnIndex(ended.get(), producers.lastStableOffset(ended.get()));
             producers.completeTxn(ended.get());
             // The state would keep each completed transaction, and a segment can have millions.
-            producers.onHighWatermarkUpdated(Long.MAX_VALUE);
+            producers.transactions().dropDecidedBelow(Long.MAX_VALUE);
         }
     }
 }

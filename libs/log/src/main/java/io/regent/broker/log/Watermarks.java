@@ -7,7 +7,6 @@ import java.util.Optional;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.LogOffsetSnapshot;
 import org.apache.kafka.storage.internals.log.LogOffsetsListener;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,14 +25,14 @@ final class Watermarks {
     private final Object marksLock = new Object();
     private final SegmentStore store;
     private final LogReader reader;
-    private final ProducerStateManager producers;
+    private final ProducerStates producers;
 
     private volatile long logStartOffset;
     private volatile LogOffsetMetadata highWatermark;
     private volatile Optional<LogOffsetMetadata> firstUnstable = Optional.empty();
     private volatile LogOffsetsListener listener = LogOffsetsListener.NO_OP_OFFSETS_LISTENER;
 
-    Watermarks(Object lock, SegmentStore store, LogReader reader, ProducerStateManager producers, long logStartOffset) {
+    Watermarks(Object lock, SegmentStore store, LogReader reader, ProducerStates producers, long logStartOffset) {
         this.lock = lock;
         this.store = store;
         this.reader = reader;
@@ -221,7 +220,7 @@ final class Watermarks {
         synchronized (marksLock) {
             checkOrder();
             moveLogStart(offset);
-            producers.onLogStartOffsetIncremented(offset);
+            producers.startAt(offset);
             refreshFirstUnstable();
         }
     }
@@ -248,8 +247,8 @@ final class Watermarks {
      */
     @GuardedBy("marksLock")
     private void refreshFirstUnstable() {
-        producers.onHighWatermarkUpdated(highWatermark.messageOffset);
-        firstUnstable = producers.firstUnstableOffset().map(unstable -> {
+        producers.transactions().dropDecidedBelow(highWatermark.messageOffset);
+        firstUnstable = producers.transactions().firstUnstable().map(unstable -> {
             if (!unstable.messageOffsetOnly() && unstable.messageOffset >= logStartOffset) {
                 return unstable;
             }

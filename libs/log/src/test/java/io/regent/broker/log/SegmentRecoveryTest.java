@@ -30,6 +30,7 @@ import org.apache.kafka.storage.internals.log.AbortedTxn;
 import org.apache.kafka.storage.internals.log.LazyIndex;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.TransactionIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,7 +92,8 @@ class SegmentRecoveryTest {
                 config().indexInterval,
                 0,
                 fixture.time)) {
-            var producers = new ProducerStates(LogDirNames.parse(fixture.dir), fixture.dir, fixture.environment);
+            var producers =
+                    new ProducerStates(LogDirNames.parse(fixture.dir), LogListing.of(fixture.dir), fixture.environment);
             LogEpochs epochs = LogEpochs.open(fixture.dir, List.of(), fixture.environment, false);
 
             new SegmentRecovery(segment, config().indexInterval, producers, epochs, 0).runRepeatably();
@@ -114,7 +116,12 @@ class SegmentRecoveryTest {
     }
 
     private static void recoverWithKafka(LogFixture fixture) throws IOException {
-        ProducerStates producers = new ProducerStates(LogDirNames.parse(fixture.dir), fixture.dir, fixture.environment);
+        var producers = new ProducerStateManager(
+                LogDirNames.parse(fixture.dir),
+                fixture.dir,
+                900_000,
+                fixture.environment.producerConfig(),
+                fixture.time);
         LogEpochs epochs = LogEpochs.open(fixture.dir, List.of(), fixture.environment, false);
         try (LogSegment segment = SegmentOpener.existing(fixture.dir, 0, config(), fixture.time)) {
             segment.recover(producers, Optional.of(epochs));

@@ -3,15 +3,13 @@ package io.regent.broker.log;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.LogSegments;
-import org.apache.kafka.storage.internals.log.ProducerStateManager;
-import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
 /**
@@ -19,18 +17,15 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  * transactions.
  */
 public final class SimulatedProducers {
-    private final ProducerStateManager producers;
+    private final ProducerStates producers;
     private final ProducerValidation validation;
     private final LogProducers view;
 
     /** @param dir is never written to */
     public SimulatedProducers(TopicPartition partition, File dir) {
-        try {
-            producers = new ProducerStateManager(
-                    partition, dir, 900_000, new ProducerStateManagerConfig(86_400_000, true), Time.SYSTEM);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        LogEnvironment environment = LogFixture.verifyingTransactions(dir.toPath()).environment;
+        producers = new ProducerStates(
+                partition, new LogListing(new File(dir, partition.toString()), Set.of()), environment);
         validation = new ProducerValidation(producers, new DuplicateSearch(new LogSegments(partition)));
         view = new LogProducers(this, producers);
     }
@@ -55,7 +50,7 @@ public final class SimulatedProducers {
             }
             outcome.updates().forEach(producers::update);
             outcome.completed().forEach(producers::completeTxn);
-            producers.updateMapEndOffset(offset + 1);
+            producers.setEndOffset(offset + 1);
             return true;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

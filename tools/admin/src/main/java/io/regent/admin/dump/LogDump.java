@@ -7,7 +7,7 @@ import io.regent.admin.disk.DurableFiles;
 import io.regent.admin.disk.LogFiles;
 import io.regent.admin.output.Document;
 import io.regent.broker.log.LogDirNames;
-import io.regent.broker.log.SnapshotReader;
+import io.regent.broker.log.SnapshotFormat;
 import io.regent.common.Printable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -190,7 +190,7 @@ public final class LogDump {
         out.item("snapshot", Document.of("file", file).with("bytes", bytes));
         // A running broker creates the file before it writes it.
         if (bytes > 0 || !isInUse) {
-            SnapshotReader.read(file.toFile(), producers);
+            SnapshotFormat.read(file.toFile(), producers);
         }
     }
 

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * now. A running broker of that release corrects its own mark.
  */
 public final class OldShortageMarks {
-    private static final Logger LOG = LoggerFactory.getLogger(OldShortageMarks.class);
+    // Operators configure the level by this name.
+    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.cluster.ShortageMarks");
 
     private final AtomicBoolean due = new AtomicBoolean(true);
 

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -28,12 +29,13 @@ class MovedLoggersTest {
     private static final String LOOP = "io.regent.controller.loop";
     private static final String FORMER = LOOP + ".TermTimeline";
     private static final String PRESENT = "io.regent.controller.election.TermTimeline";
+    private static final String MOVED = " moved";
     private static final Pattern LOGGER = Pattern.compile("getLogger\\(\\s*(?:(\\w+)\\.class|\"([\\w.]+)\")");
 
     private final LoggerContext context = new LoggerContext();
 
     @Test
-    void everyReleasedLoggerExistsOrHasASuccessor() throws IOException {
+    void everyReleasedLoggerKeepsItsNameUnlessItMovedBeforeVersion1() throws IOException {
         Set<String> present = loggersInSources();
         List<String> released = Files.readAllLines(
                         ProjectFiles.HOME.resolve("broker/src/test/resources/io/regent/broker/released-loggers.txt"))
@@ -42,8 +44,14 @@ class MovedLoggersTest {
                 .map(name -> "io.regent." + name)
                 .toList();
 
-        assertThat(released).contains(FORMER);
+        assertThat(released).contains(FORMER + MOVED, PRESENT);
         assertThat(released)
+                .filteredOn(line -> !line.endsWith(MOVED) && !present.contains(line))
+                .as("lost loggers; a class that is moved or renamed passes its released name to getLogger as a string")
+                .isEmpty();
+        assertThat(released)
+                .filteredOn(line -> line.endsWith(MOVED))
+                .map(line -> line.replace(MOVED, ""))
                 .filteredOn(name -> !present.contains(name))
                 .filteredOn(name -> MovedLoggers.movedOutOf(name).stream().noneMatch(present::contains))
                 .as("loggers whose present name is missing in moved-loggers.properties")
@@ -121,15 +129,22 @@ class MovedLoggersTest {
     private static Set<String> loggersInSources() throws IOException {
         Set<String> loggers = new HashSet<>();
         for (Path file : ProjectFiles.inAllModules("src/main/java")) {
-            String packageName = file.getParent()
-                    .toString()
-                    .replaceFirst(".*/src/main/java/", "")
-                    .replace('/', '.');
-            LOGGER.matcher(Files.readString(file))
+            String source = Files.readString(file);
+            LOGGER.matcher(source)
                     .results()
                     .forEach(found ->
-                            loggers.add(found.group(1) == null ? found.group(2) : packageName + "." + found.group(1)));
+                            loggers.add(found.group(1) == null ? found.group(2) : qualified(found.group(1), source)));
         }
         return loggers;
+    }
+
+    /** A class is in the source's own package, unless an import names another. */
+    private static String qualified(String className, String source) {
+        return Pattern.compile("(?m)^(?:package ([\\w.]+)|import ([\\w.]+)\\." + className + ");")
+                .matcher(source)
+                .results()
+                .map(found -> Objects.requireNonNullElse(found.group(1), found.group(2)) + "." + className)
+                .toList()
+                .getLast();
     }
 }

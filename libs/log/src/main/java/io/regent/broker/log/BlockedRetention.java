@@ -28,38 +28,36 @@ final class BlockedRetention {
 
     private record Block(long timestampMs, long endOffset) {}
 
-    private final Object lock;
     private final SegmentStore store;
     private final Watermarks watermarks;
     private final LogMaintenance maintenance;
     private volatile Optional<Block> block = Optional.empty();
 
-    BlockedRetention(Object lock, SegmentStore store, Watermarks watermarks, LogMaintenance maintenance) {
-        this.lock = lock;
+    BlockedRetention(SegmentStore store, Watermarks watermarks, LogMaintenance maintenance) {
         this.store = store;
         this.watermarks = watermarks;
         this.maintenance = maintenance;
     }
 
     /** Called after each retention check, which has compared the oldest segment's index with its records. */
-    void check() throws IOException {
+    void check(long nowMs) throws IOException {
         Optional<Block> before = block;
-        synchronized (lock) {
+        synchronized (store.lock()) {
             store.requireOpen();
-            block = find();
+            block = find(nowMs);
         }
         if (!block.equals(before)) {
             warning().ifPresent(found -> LOG.warn("The {}.", found.sentence()));
         }
     }
 
-    private Optional<Block> find() throws IOException {
+    private Optional<Block> find(long nowMs) throws IOException {
         LogSegment oldest = store.segments().firstSegment().orElseThrow();
         if (!store.config().delete
                 || store.config().retentionMs < 0
                 || oldest.size() == 0
                 || oldest.baseOffset() >= watermarks.highWatermark()
-                || oldest.maxTimestampSoFar() <= store.environment().clock().laterMs() + TOLERANCE_MS) {
+                || oldest.maxTimestampSoFar() <= nowMs + TOLERANCE_MS) {
             return Optional.empty();
         }
         if (oldest.equals(store.active())) {

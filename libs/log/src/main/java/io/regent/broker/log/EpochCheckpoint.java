@@ -67,9 +67,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
 
     /** @param stored the content of the file */
     EpochCheckpoint(File dir, List<EpochEntry> stored, LogEnvironment environment, boolean clean) throws IOException {
-        super(
-                newFile(dir),
-                environment.spaceIn(dir.getParent()).unlessFull(FileShortage.hiddenFrom(environment.failures())));
+        super(newFile(dir), environment.failuresIn(dir.getParent()));
         this.environment = environment;
         this.logDir = dir.getParent();
         this.taskName = "leader-epochs-" + dir.getName();
@@ -149,7 +147,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     }
 
     private void flushUnlessOffline() {
-        if (!environment.failures().hasOfflineLogDir(logDir)) {
+        if (!environment.isOffline(logDir)) {
             environment.onDisk(
                     logDir,
                     () -> "writing leader epochs",
@@ -208,9 +206,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         synchronized (writing) {
             rename.run();
             dir = newDir;
-            target = new LeaderEpochCheckpointFile(
-                    newFile(newDir),
-                    environment.spaceIn(logDir).unlessFull(FileShortage.hiddenFrom(environment.failures())))::write;
+            target = new LeaderEpochCheckpointFile(newFile(newDir), environment.failuresIn(logDir))::write;
             synchronized (this) {
                 abandoned = false;
             }

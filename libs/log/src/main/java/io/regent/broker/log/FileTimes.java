@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.LogSegment;
 
 /**
@@ -12,27 +13,25 @@ import org.apache.kafka.storage.internals.log.LogSegment;
  * v2, expire by that time. The kernel takes it from this machine's clock at each write or truncation, so they would
  * expire early once a clock that is behind has been corrected. Any thread may call it.
  */
-final class FileTimes {
+record FileTimes(Time time, ExpiryClock clock) {
     /**
      * A file has this time if it changed before the clocks were compared. It lies in 2038, and is the latest that all
      * file systems store. Unlike a flag in memory, it outlasts the restart with which an operator corrects a clock.
      */
     private static final long UNKNOWN_MS = Integer.MAX_VALUE * 1_000L;
 
-    private FileTimes() {}
-
     /** Corrects the time that the kernel has just given to the file. */
-    static void correct(LogSegment segment, LogEnvironment environment) {
-        long safeMs = safeMs(environment.clock());
-        if (safeMs > environment.time().milliseconds()) {
+    void correct(LogSegment segment) {
+        long safeMs = safeMs();
+        if (safeMs > time.milliseconds()) {
             set(segment, safeMs);
         }
     }
 
     /** As {@link #correct}, but only for a segment that expires by its file. */
-    static void afterTruncation(LogSegment segment, LogEnvironment environment) throws IOException {
+    void afterTruncation(LogSegment segment) throws IOException {
         if (segment.size() > 0 && (segment.maxTimestampSoFar() < 0 || beginsInOldFormat(segment))) {
-            correct(segment, environment);
+            correct(segment);
         }
     }
 
@@ -44,28 +43,28 @@ final class FileTimes {
     }
 
     /** Removes the unused end of a preallocated file. */
-    static void trim(LogSegment segment, LogEnvironment environment) throws IOException {
+    void trim(LogSegment segment) throws IOException {
         if (segment.log().channel().size() > segment.size()) {
             segment.log().trim();
-            afterTruncation(segment, environment);
+            afterTruncation(segment);
         }
     }
 
     /** Lets the file's age start anew, since a crash may have come between a write and its correction. */
-    static void afterRecovery(LogSegment segment, ExpiryClock clock) {
-        set(segment, Math.max(segment.lastModified(), safeMs(clock)));
+    void afterRecovery(LogSegment segment) {
+        set(segment, Math.max(segment.lastModified(), safeMs()));
     }
 
     /** Replaces unknown times by the present, once the clocks have been compared. */
-    static void replaceUnknown(Iterable<LogSegment> segments, ExpiryClock clock) {
+    void replaceUnknown(Iterable<LogSegment> segments) {
         for (LogSegment segment : segments) {
             if (segment.lastModified() == UNKNOWN_MS) {
-                set(segment, safeMs(clock));
+                set(segment, safeMs());
             }
         }
     }
 
-    private static long safeMs(ExpiryClock clock) {
+    private long safeMs() {
         return clock.isCompared() ? clock.laterMs() : UNKNOWN_MS;
     }
 

@@ -7,6 +7,7 @@ import io.regent.broker.log.batch.FetchedRecordsSplitter;
 import io.regent.broker.log.batch.IndexRoom;
 import io.regent.broker.log.batch.UnreadableRecords;
 import io.regent.broker.log.batch.UsualBatch;
+import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.PrimitiveRef;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.record.BrokerCompressionType;
 import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
@@ -57,13 +59,17 @@ final class LogAppender {
     private final ProducerSnapshots snapshots;
     private final Watermarks watermarks;
     private final LogMaintenance maintenance;
+    private final Time time;
+    private final ExpiryClock clock;
+    private final LogValidator.MetricsRecorder refusals;
 
     LogAppender(
             SegmentStore store,
             LeaderEpochFileCache epochs,
             ProducerStates producers,
             Watermarks watermarks,
-            LogMaintenance maintenance) {
+            LogMaintenance maintenance,
+            LogEnvironment environment) {
         this.store = store;
         this.epochs = epochs;
         this.producers = producers;
@@ -71,6 +77,9 @@ final class LogAppender {
         this.snapshots = maintenance.snapshots();
         this.watermarks = watermarks;
         this.maintenance = maintenance;
+        this.time = environment.time();
+        this.clock = environment.clock();
+        this.refusals = environment.refusals();
     }
 
     /**
@@ -111,8 +120,7 @@ final class LogAppender {
         LogConfig config = store.config();
         CheckedRecords stamped = checked;
         if (usual.isPresent()) {
-            usual.get()
-                    .stamp(store.endOffset(), leaderEpoch, store.environment().clock(), checked.info());
+            usual.get().stamp(store.endOffset(), leaderEpoch, clock, checked.info());
         } else {
             stamped = validateAndStamp(checked.records(), checked.info(), config, leaderEpoch, origin);
         }
@@ -159,9 +167,7 @@ final class LogAppender {
         LogValidator validator = new LogValidator(
                 records,
                 store.topicPartition(),
-                hasClientTime
-                        ? store.environment().time()
-                        : store.environment().clock().later(),
+                hasClientTime ? time : clock.later(),
                 info.sourceCompression(),
                 BrokerCompressionType.targetCompression(config.compression, info.sourceCompression()),
                 config.compact,
@@ -173,8 +179,7 @@ final class LogAppender {
                 origin,
                 MetadataVersion.latestProduction());
         try {
-            return validator.validateMessagesAndAssignOffsets(
-                    offset, store.environment().refusals(), DecompressionBuffers.SHARED);
+            return validator.validateMessagesAndAssignOffsets(offset, refusals, DecompressionBuffers.SHARED);
         } catch (ApiException | RecordValidationException e) {
             throw e;
         } catch (RuntimeException | Error e) {
@@ -269,7 +274,7 @@ final class LogAppender {
         store.appended(info.lastOffset(), records);
         snapshots.appended(records.sizeInBytes());
         if (info.maxTimestamp() < 0 || checked.first().magic() < RecordBatch.MAGIC_VALUE_V2) {
-            FileTimes.correct(segment, store.environment());
+            store.fileTimes().correct(segment);
         }
         return info;
     }
@@ -311,7 +316,7 @@ final class LogAppender {
                 throw e;
             }
             segment.log().channel().truncate(sizeBefore);
-            FileTimes.afterTruncation(segment, store.environment());
+            store.fileTimes().afterTruncation(segment);
             throw store.space().full();
         }
     }

@@ -50,24 +50,6 @@ public record LogEnvironment(
         ConcurrentMap<String, DiskSpace> spaces,
         AtomicReference<Consumer<TopicPartition>> violationListener) {
 
-    /** Creates an environment that has no second clock. */
-    public LogEnvironment(
-            Time time,
-            Scheduler scheduler,
-            LogDirFailureChannel failures,
-            int maxTransactionTimeoutMs,
-            ProducerStateManagerConfig producerConfig,
-            LogValidator.MetricsRecorder refusals) {
-        this(
-                time,
-                ExpiryClock.of(time::milliseconds),
-                scheduler,
-                failures,
-                maxTransactionTimeoutMs,
-                producerConfig,
-                refusals);
-    }
-
     /** Creates an environment with a new {@link TailCache} and new {@link PacedWrites}. */
     public LogEnvironment(
             Time time,
@@ -104,6 +86,15 @@ public record LogEnvironment(
         return spaces.computeIfAbsent(logDir, path -> new DiskSpace(new File(path)));
     }
 
+    /** Where Kafka's checkpoint files report their errors. A full disk or a {@link FileShortage} fails no directory. */
+    LogDirFailureChannel failuresIn(String logDir) {
+        return spaceIn(logDir).unlessFull(FileShortage.hiddenFrom(failures));
+    }
+
+    public boolean isOffline(String logDir) {
+        return failures.hasOfflineLogDir(logDir);
+    }
+
     /** Removes deleted files after {@code delayMs}, or sooner if the broker is short of disk space. */
     public void removeLater(String name, String logDir, Runnable removal, long delayMs) {
         later(name, spaceIn(logDir).addRemoval(removal), delayMs);
@@ -129,7 +120,7 @@ public record LogEnvironment(
      * @throws KafkaStorageException when the work fails, or when the directory was offline already
      */
     public <T> T onDisk(String logDir, Supplier<String> what, DiskWork<T> work) {
-        if (failures.hasOfflineLogDir(logDir)) {
+        if (isOffline(logDir)) {
             throw new KafkaStorageException(
                     "Log directory " + logDir + " is offline after an earlier disk error; failed while " + what.get());
         }

@@ -150,7 +150,7 @@ public final class LogLoader {
         LogLoader loader = new LogLoader(listing, config, origin, storedEpochs, environment);
         SegmentStore.LoadedLog loaded = LogEnvironment.readingFiles(loader::load);
         SegmentStore store = new SegmentStore(dir, config, loader.segments, environment, loaded);
-        PartitionLog log = new PartitionLog(store, loader.epochs, loader.producers, loaded, storedId);
+        PartitionLog log = new PartitionLog(environment, store, loader.epochs, loader.producers, loaded, storedId);
         log.tombstones().load(listing);
         topicId.ifPresent(log::assignTopicId);
         return new Opened(log, loader.truncated);
@@ -428,7 +428,7 @@ public final class LogLoader {
         if (mayHaveChanged
                 && segment.size() > 0
                 && (!recovery.foundTimestamps() || FileTimes.beginsInOldFormat(segment))) {
-            FileTimes.afterRecovery(segment, environment.clock());
+            new FileTimes(environment.time(), environment.clock()).afterRecovery(segment);
         }
         if (!isActive) {
             // The process may have been killed before it flushed this rolled segment.

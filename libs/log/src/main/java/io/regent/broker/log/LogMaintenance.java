@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.WeakHashMap;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
@@ -41,6 +42,7 @@ public final class LogMaintenance {
     private final ProducerStateLoader producerLoader;
     private final ProducerSnapshots snapshots;
     private final ResumePoints resumePoints;
+    private final Executor flusher;
     private final long openedMs;
 
     /** The size that each segment had when {@link #releaseBlocks} last truncated it. */
@@ -50,22 +52,22 @@ public final class LogMaintenance {
     private volatile long idleMs = FIRST_IDLE_MS;
 
     LogMaintenance(
-            Object lock,
             SegmentStore store,
             LogEpochs epochs,
             ProducerStates producers,
             Watermarks watermarks,
-            Optional<LogOffsetMetadata> resumePoint) {
-        this.lock = lock;
+            Optional<LogOffsetMetadata> resumePoint,
+            LogEnvironment environment) {
+        this.lock = store.lock();
         this.store = store;
         this.epochs = epochs;
         this.producers = producers;
         this.watermarks = watermarks;
-        this.producerLoader =
-                new ProducerStateLoader(store.segments(), store.environment().clock());
+        this.producerLoader = new ProducerStateLoader(store.segments(), environment.clock());
         this.snapshots = new ProducerSnapshots(producers, store.segments());
         this.resumePoints = new ResumePoints(store, producers, resumePoint);
-        this.openedMs = store.environment().time().hiResClockMs();
+        this.flusher = flush -> environment.later("flush-log", flush, 0);
+        this.openedMs = environment.time().hiResClockMs();
     }
 
     ProducerSnapshots snapshots() {
@@ -80,7 +82,7 @@ public final class LogMaintenance {
             producers.setEndOffset(fresh.baseOffset());
             FileShortage.attempt("writing a producer snapshot", producers::takeSnapshot);
             watermarks.limitToEnd();
-            store.environment().later("flush-log", this::flushRolled, 0L);
+            flusher.execute(this::flushRolled);
             return fresh;
         }
     }
@@ -321,6 +323,9 @@ public final class LogMaintenance {
         synchronized (lock) {
             store.requireOpen();
             watermarks.checkOrder();
+            if (old.contains(store.active())) {
+                throw store.violation("compaction would replace the active segment");
+            }
             deleteSnapshots(store.files().replace(fresh, old, store.dir(), store.config().fileDeleteDelayMs));
         }
     }
@@ -438,7 +443,7 @@ public final class LogMaintenance {
             store.requireOpen();
             epochs.abandon();
             // A stray log is never closed cleanly, and a preallocated file would keep its zeros.
-            FileTimes.trim(store.active(), store.environment());
+            store.fileTimes().trim(store.active());
             store.renameDir(name);
             producers.snapshots().movedTo(store.dir());
         }

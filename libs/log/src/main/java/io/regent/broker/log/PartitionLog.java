@@ -6,6 +6,7 @@ import io.regent.broker.log.batch.CheckedRecords;
 import io.regent.broker.log.batch.UsualBatch;
 import io.regent.common.Blocking;
 import io.regent.common.HealthFinding;
+import io.regent.common.Invariant;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
@@ -44,7 +45,8 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  * offline. Truncation goes through {@link LogManager}, which keeps the cleaner away meanwhile.
  */
 public final class PartitionLog {
-    private final Object lock = new Object();
+    private final Object lock;
+    private final LogEnvironment environment;
     private final SegmentStore store;
     private final LogEpochs epochs;
     private final LogProducers logProducers;
@@ -66,24 +68,26 @@ public final class PartitionLog {
     private volatile Runnable trimListener = () -> {};
 
     PartitionLog(
+            LogEnvironment environment,
             SegmentStore store,
             LogEpochs epochs,
             ProducerStates producers,
             SegmentStore.LoadedLog loaded,
             Optional<Uuid> storedTopicId) {
+        this.lock = store.lock();
+        this.environment = environment;
         this.store = store;
         this.epochs = epochs;
         this.logProducers = new LogProducers(lock, producers);
-        this.checks =
-                new BatchChecks(store.topicPartition(), store.environment().refusals());
+        this.checks = new BatchChecks(store.topicPartition(), environment.refusals());
         this.reader = new LogReader(store);
-        this.watermarks = new Watermarks(lock, store, reader, producers, loaded.logStartOffset());
-        this.maintenance = new LogMaintenance(lock, store, epochs, producers, watermarks, loaded.resumePoint());
-        this.appender = new LogAppender(store, epochs, producers, watermarks, maintenance);
+        this.watermarks = new Watermarks(store, reader, producers, loaded.logStartOffset());
+        this.maintenance = new LogMaintenance(store, epochs, producers, watermarks, loaded.resumePoint(), environment);
+        this.appender = new LogAppender(store, epochs, producers, watermarks, maintenance, environment);
         this.tombstones = new TombstoneState(store, watermarks::logStartOffset);
-        this.timeIndexes = new TimeIndexChecks(lock, store);
+        this.timeIndexes = new TimeIndexChecks(store, environment.clock());
         this.timestampSearch = new TimestampSearch(store, epochs, watermarks, timeIndexes);
-        this.blockedRetention = new BlockedRetention(lock, store, watermarks, maintenance);
+        this.blockedRetention = new BlockedRetention(store, watermarks, maintenance);
         this.savedLogStart = loaded.logStartOffset();
         this.metadataFile = metadataFile();
         this.topicId = storedTopicId;
@@ -91,10 +95,7 @@ public final class PartitionLog {
     }
 
     private PartitionMetadataFile metadataFile() {
-        return new PartitionMetadataFile(
-                PartitionMetadataFile.newFile(store.dir()),
-                store.space()
-                        .unlessFull(FileShortage.hiddenFrom(store.environment().failures())));
+        return new PartitionMetadataFile(PartitionMetadataFile.newFile(store.dir()), environment.failuresIn(logDir()));
     }
 
     public TopicPartition topicPartition() {
@@ -152,7 +153,6 @@ public final class PartitionLog {
                 metadataFile.record(id);
                 topicIdUnwritten = true;
                 if (logEndOffset() == 0) {
-                    LogEnvironment environment = store.environment();
                     environment.later(
                             "write-topic-id",
                             () -> environment.topicIdWrites().submit(this::writeTopicIdIfOpen, false),
@@ -204,7 +204,7 @@ public final class PartitionLog {
         if (checked.batchCount() == 0) {
             return checked.info();
         }
-        long nowMs = store.environment().time().milliseconds();
+        long nowMs = environment.time().milliseconds();
         Optional<UsualBatch> usual = UsualBatch.validate(checked, config, nowMs);
         return append(() -> appender.asLeader(checked, usual, leaderEpoch, origin, guard, nowMs));
     }
@@ -213,7 +213,7 @@ public final class PartitionLog {
     public boolean needsPeerTime(boolean needsFollower) {
         return config().messageTimestampType == TimestampType.LOG_APPEND_TIME
                 && ((config().delete && config().retentionMs >= 0) || config().compactionLagMs > 0)
-                && store.environment().clock().awaitsSample(needsFollower);
+                && environment.clock().awaitsSample(needsFollower);
     }
 
     /**
@@ -227,7 +227,7 @@ public final class PartitionLog {
         if (checked.batchCount() == 0) {
             return checked.info();
         }
-        long nowMs = store.environment().time().milliseconds();
+        long nowMs = environment.time().milliseconds();
         return append(() -> appender.asFollower(checked, nowMs));
     }
 
@@ -376,6 +376,7 @@ public final class PartitionLog {
     public void assignEpochStartOffset(int leaderEpoch, long startOffset) {
         if (startOffset == logEndOffset()) {
             epochs.begin(leaderEpoch, startOffset);
+            assert Invariant.holds(startOffset == logEndOffset(), "No append runs while a leader epoch begins");
         } else {
             epochs.assign(leaderEpoch, startOffset);
         }
@@ -397,7 +398,8 @@ public final class PartitionLog {
 
     /** ListOffsets v0: up to {@code maxOffsets} segment starts not newer than a timestamp, newest first. */
     public List<Long> legacyOffsetsBefore(long timestamp, int maxOffsets) {
-        return timestampSearch.segmentStartsBefore(timestamp, maxOffsets);
+        return timestampSearch.segmentStartsBefore(
+                timestamp, maxOffsets, environment.time().milliseconds());
     }
 
     /**
@@ -422,8 +424,7 @@ public final class PartitionLog {
      */
     public int deleteOldSegments() {
         return store.onDisk("applying retention", () -> {
-            FileTimes.replaceUnknown(
-                    store.segments().values(), store.environment().clock());
+            store.fileTimes().replaceUnknown(store.segments().values());
             int removed = 0;
             for (LogRetention rule : LogRetention.rulesOf(config())) {
                 removed += maintenance.retire(rule, timeIndexes);
@@ -432,7 +433,7 @@ public final class PartitionLog {
                 trimListener.run();
             }
             timeIndexes.forgetRemoved();
-            blockedRetention.check();
+            blockedRetention.check(environment.clock().laterMs());
             return removed;
         });
     }
@@ -452,7 +453,7 @@ public final class PartitionLog {
             return OptionalLong.empty();
         }
         boolean expires = config.delete && config.retentionMs >= 0;
-        return OptionalLong.of(expires ? Math.max(0, store.environment().clock().laterMs() - config.retentionMs) : 0);
+        return OptionalLong.of(expires ? Math.max(0, environment.clock().laterMs() - config.retentionMs) : 0);
     }
 
     public TimeIndexChecks timeIndexes() {
@@ -467,7 +468,6 @@ public final class PartitionLog {
     /** Flushes in the background, unless such a flush is pending. */
     public void flushLater() {
         if (flushRequested.compareAndSet(false, true)) {
-            LogEnvironment environment = store.environment();
             environment.later("flush-log", () -> environment.pacedWrites().submit(this::flushIfOpen, false), 0);
         }
     }
@@ -549,7 +549,7 @@ public final class PartitionLog {
             // A deletion must work on a full disk. The controller sends the id again after a restart.
             topicIdUnwritten = false;
         }
-        store.environment().onDisk(logDir(), () -> "renaming " + dir(), task);
+        environment.onDisk(logDir(), () -> "renaming " + dir(), task);
     }
 
     /** Copies the leader epochs of a log that has the same records, including epochs without records. */

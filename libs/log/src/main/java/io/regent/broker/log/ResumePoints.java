@@ -75,12 +75,14 @@ public final class ResumePoints {
 
     /** Called under the log's lock. */
     synchronized Draft draft(boolean sealed) throws IOException {
+        assert store.isLocked();
         current = new Draft(sealed);
         return current;
     }
 
     /** Withdraws the drafts, and a point above the offset. Called under the log's lock, before the files change. */
     synchronized void withdrawAbove(long offset) throws IOException {
+        assert store.isLocked();
         current = null;
         if (offset < published.messageOffset) {
             ResumePointFile.withdraw(store.dir());
@@ -90,6 +92,9 @@ public final class ResumePoints {
 
     private synchronized void install(Draft draft, Optional<Path> file) throws IOException {
         if (draft.equals(current) && store.isReadable()) {
+            if (draft.offset() > store.recoveryPoint()) {
+                throw store.violation("resume point " + draft.offset() + " would cover records that are not flushed");
+            }
             if (file.isPresent()) {
                 ResumePointFile.install(file.get());
             }

@@ -2,6 +2,7 @@ package io.regent.broker.log;
 
 import static org.apache.kafka.storage.internals.log.LogFileUtils.DELETED_FILE_SUFFIX;
 
+import io.regent.common.Invariant;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -83,6 +84,10 @@ public final class SegmentFiles {
      * already.
      */
     void deleteLater(Collection<LogSegment> toDelete, String logDir, long delayMs) throws IOException {
+        assert Invariant.holds(
+                toDelete.stream()
+                        .noneMatch(each -> segments.get(each.baseOffset()).equals(Optional.of(each))),
+                "A deleted segment has left its log");
         List<LogSegment> files = List.copyOf(toDelete);
         markDeleted(files);
         if (!files.isEmpty()) {

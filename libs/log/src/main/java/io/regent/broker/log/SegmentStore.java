@@ -46,11 +46,13 @@ public final class SegmentStore {
 
     private static final int SMALLEST_BLOCK_BYTES = 1024;
 
+    private final Object lock = new Object();
     private final TopicPartition topicPartition;
     private final String logDir;
     private final LogEnvironment environment;
     private final LogSegments segments;
     private final SegmentFiles files;
+    private final FileTimes fileTimes;
     private final AtomicInteger smallestIndexInterval;
 
     private final PendingWrites writes;
@@ -104,6 +106,7 @@ public final class SegmentStore {
         this.writes = environment.writesIn(logDir);
         this.space = environment.spaceIn(logDir);
         this.segments = segments;
+        this.fileTimes = new FileTimes(environment.time(), environment.clock());
         this.files = new SegmentFiles(environment, segments);
         this.smallestIndexInterval = new AtomicInteger(config.indexInterval);
         this.dir = dir;
@@ -146,8 +149,18 @@ public final class SegmentStore {
         return recent.lastMs();
     }
 
-    LogEnvironment environment() {
-        return environment;
+    /** The partition log's lock, which orders all changes of the log. */
+    Object lock() {
+        return lock;
+    }
+
+    /** Checks that this thread holds the {@link #lock}, for use in an {@code assert}. */
+    boolean isLocked() {
+        return Invariant.holds(Thread.holdsLock(lock), "A log changes only under its lock");
+    }
+
+    FileTimes fileTimes() {
+        return fileTimes;
     }
 
     public LogSegments segments() {
@@ -167,6 +180,7 @@ public final class SegmentStore {
      * and resizing them would take longer than the rest of opening a small log.
      */
     LogSegment activeForAppend() throws IOException {
+        assert isLocked();
         LogSegment active = active();
         if (!indexesHaveRoom) {
             Blocking.begins();
@@ -332,7 +346,7 @@ public final class SegmentStore {
 
     /** Whether the log is open and its directory online. Reads that bypass {@link #onDisk} must check this. */
     public boolean isReadable() {
-        return !closed && !environment.failures().hasOfflineLogDir(logDir);
+        return !closed && !environment.isOffline(logDir);
     }
 
     SegmentTail tail() {
@@ -365,7 +379,9 @@ public final class SegmentStore {
         RecentAppends before = recent;
         recent = before.afterAppendAt(end, environment.time().hiResClockMs());
         LogSegment active = tail.segment();
-        tail.appended(endOffset(), active.size() - records.sizeInBytes(), records.buffer());
+        int position = active.size() - records.sizeInBytes();
+        assert Invariant.holds(position == end.relativePositionInSegment, "An append begins at the log end");
+        tail.appended(endOffset(), position, records.buffer());
         end = new LogOffsetMetadata(lastOffset + 1, active.baseOffset(), active.size());
         if (recoveryPoint > lastOffset + 1) {
             recoveryPoint = lastOffset + 1;
@@ -379,7 +395,7 @@ public final class SegmentStore {
         if (active.size() > end.relativePositionInSegment) {
             active.log().truncateTo(end.relativePositionInSegment);
         }
-        FileTimes.afterTruncation(active, environment);
+        fileTimes.afterTruncation(active);
     }
 
     /** Resets the log end and the cached tail after a roll or a truncation. */
@@ -404,6 +420,7 @@ public final class SegmentStore {
      * leaves a gap).
      */
     LogSegment roll(OptionalLong expectedNextOffset) throws IOException {
+        assert isLocked();
         requireOpen();
         long newOffset = Math.max(expectedNextOffset.orElse(0L), endOffset());
         LogSegment active = active();
@@ -426,7 +443,7 @@ public final class SegmentStore {
         removeLeftovers(newOffset);
         // If the roll fails, this segment stays active with trimmed indexes.
         indexesHaveRoom = false;
-        FileTimes.trim(active, environment);
+        fileTimes.trim(active);
         active.onBecomeInactiveSegment();
         RollNote note = new RollNote(active.baseOffset(), active.size());
         note.createIn(dir);
@@ -477,6 +494,10 @@ public final class SegmentStore {
 
     /** Takes segments out of the log; at least one must remain. Their files go after file.delete.delay.ms. */
     void remove(Collection<LogSegment> toDelete) throws IOException {
+        assert isLocked();
+        if (toDelete.size() >= segments.numberOfSegments()) {
+            throw violation("no segment would remain");
+        }
         List<LogSegment> gone = List.copyOf(toDelete);
         gone.forEach(segment -> segments.remove(segment.baseOffset()));
         files.deleteLater(gone, logDir(), config.fileDeleteDelayMs);
@@ -498,7 +519,7 @@ public final class SegmentStore {
             flushDirectory();
         }
         activeForAppend().truncateTo(targetOffset);
-        FileTimes.afterTruncation(active(), environment);
+        fileTimes.afterTruncation(active());
         recordTruncation(targetOffset);
         return gone;
     }
@@ -520,6 +541,7 @@ public final class SegmentStore {
      * the point.
      */
     private void beginTruncation(long segmentBaseOffset, int position) {
+        assert isLocked();
         TruncationPoints before = truncationPoints;
         truncationPoints = before.with(new TruncationPoints.Point(truncations + 2, segmentBaseOffset, position));
         countTruncation();
@@ -562,6 +584,7 @@ public final class SegmentStore {
 
     /** Removes the notes of rolled segments that are flushed or truncated. */
     void removeNotes(Predicate<Rolled> settled) throws IOException {
+        assert isLocked();
         for (Rolled roll : rolled) {
             if (settled.test(roll)) {
                 roll.note().deleteIn(dir);
@@ -591,6 +614,7 @@ public final class SegmentStore {
      * timestamp twice. Reads in flight continue with the old object.
      */
     LogSegment reopenIndexes(LogSegment segment) throws IOException {
+        assert isLocked();
         // An index that is mapped again takes its whole file for entries.
         segment.offsetIndex().trimToValidSize();
         LogSegment reopened = SegmentOpener.withUnmappedIndexes(segment, config, environment.time());
@@ -608,6 +632,10 @@ public final class SegmentStore {
     }
 
     void markFlushed(long offset) {
+        assert isLocked();
+        if (offset > endOffset()) {
+            throw violation("recovery point " + offset + " would pass the log end " + endOffset());
+        }
         if (!closed && offset > recoveryPoint) {
             recoveryPoint = offset;
             lastFlushMs = environment.time().hiResClockMs();
@@ -644,6 +672,7 @@ public final class SegmentStore {
 
     /** Gives the active segment the form that a start after a clean shutdown trusts. The next append undoes that. */
     void trimActive() throws IOException {
+        assert isLocked();
         LogSegment active = active();
         TimestampOffset largest = active.readMaxTimestampAndOffsetSoFar();
         active.timeIndex().maybeAppend(largest.timestamp, largest.offset, true);
@@ -657,7 +686,7 @@ public final class SegmentStore {
                 SegmentFiles.truncate(index.file(), index.sizeInBytes());
             }
         }
-        FileTimes.trim(active, environment);
+        fileTimes.trim(active);
         form = Form.TRIMMED;
     }
 
@@ -711,6 +740,7 @@ public final class SegmentStore {
     }
 
     void deleteAll() throws IOException {
+        assert isLocked();
         requireOpen();
         List<LogSegment> gone = List.copyOf(segments.values());
         segments.clear();

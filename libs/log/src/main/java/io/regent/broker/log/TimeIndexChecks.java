@@ -1,6 +1,7 @@
 package io.regent.broker.log;
 
 import io.regent.common.ExpiryClock;
+import io.regent.common.Invariant;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,13 +42,15 @@ public final class TimeIndexChecks {
 
     private final Object lock;
     private final SegmentStore store;
+    private final ExpiryClock clock;
 
     /** The segments that have not been read in full. */
     private final Map<LogSegment, State> doubtful = new ConcurrentHashMap<>();
 
-    TimeIndexChecks(Object lock, SegmentStore store) {
-        this.lock = lock;
+    TimeIndexChecks(SegmentStore store, ExpiryClock clock) {
+        this.lock = store.lock();
         this.store = store;
+        this.clock = clock;
         for (LogSegment segment : store.segments().values()) {
             if (segment.size() > 0) {
                 doubtful.put(segment, State.UNCHECKED);
@@ -72,6 +75,7 @@ public final class TimeIndexChecks {
 
     /** Whether all records of the segment are older than this time. The caller must not hold the log's lock. */
     public boolean isOlder(LogSegment segment, long timeMs) throws IOException {
+        assert Invariant.holds(!Thread.holdsLock(lock), "A time index is checked outside the log's lock");
         if (doubtful.get(segment) == State.UNCHECKED && claimsToBeRecent(segment, timeMs)) {
             return false;
         }
@@ -90,7 +94,7 @@ public final class TimeIndexChecks {
             store.requireOpen();
             return store.holds(segment)
                     && segment.largestTimestamp() >= timeMs
-                    && segment.largestTimestamp() <= store.environment().clock().laterMs();
+                    && segment.largestTimestamp() <= clock.laterMs();
         }
     }
 
@@ -106,7 +110,6 @@ public final class TimeIndexChecks {
     /** Returns the time before which all records of a segment must lie, so that retention.ms lets it go. */
     long keptFromMs(LogSegment segment, long endOffset) throws IOException {
         long retentionMs = store.config().retentionMs;
-        ExpiryClock clock = store.environment().clock();
         if (store.keptMs(endOffset) <= retentionMs) {
             return clock.earlierMs() - retentionMs;
         }

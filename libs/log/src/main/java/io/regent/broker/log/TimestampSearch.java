@@ -140,10 +140,9 @@ final class TimestampSearch {
     }
 
     /** The starts of segments not newer than {@code timestamp}, and the log end when that is newest; newest first. */
-    List<Long> segmentStartsBefore(long timestamp, int maxOffsets) {
+    List<Long> segmentStartsBefore(long timestamp, int maxOffsets, long nowMs) {
         List<LogSegment> segments = List.copyOf(store.segments().values());
         List<Long> starts = new ArrayList<>();
-        long nowMs = store.environment().time().milliseconds();
         for (LogSegment segment : segments) {
             if (isBefore(segment.lastModified(), timestamp) || (starts.isEmpty() && isEarliest(timestamp))) {
                 starts.add(Math.max(segment.baseOffset(), watermarks.logStartOffset()));

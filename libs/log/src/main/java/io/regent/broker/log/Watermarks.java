@@ -32,8 +32,8 @@ final class Watermarks {
     private volatile Optional<LogOffsetMetadata> firstUnstable = Optional.empty();
     private volatile LogOffsetsListener listener = LogOffsetsListener.NO_OP_OFFSETS_LISTENER;
 
-    Watermarks(Object lock, SegmentStore store, LogReader reader, ProducerStates producers, long logStartOffset) {
-        this.lock = lock;
+    Watermarks(SegmentStore store, LogReader reader, ProducerStates producers, long logStartOffset) {
+        this.lock = store.lock();
         this.store = store;
         this.reader = reader;
         this.producers = producers;
@@ -102,6 +102,7 @@ final class Watermarks {
      * high watermark and the last stable offset can only rise meanwhile.
      */
     void checkOrder() {
+        assert store.isLocked();
         long stable = lastStableOffset();
         long watermark = highWatermark();
         long end = store.endOffset();
@@ -189,6 +190,7 @@ final class Watermarks {
      * position. Called under the log's lock after a truncation or a roll.
      */
     void limitToEnd() {
+        assert store.isLocked();
         synchronized (marksLock) {
             if (highWatermark.messageOffset >= store.endOffset()) {
                 set(store.end());
@@ -227,6 +229,7 @@ final class Watermarks {
 
     /** Sets the log start without checks, because a truncation may have to lower it. */
     void moveLogStart(long offset) {
+        assert store.isLocked();
         logStartOffset = offset;
     }
 
@@ -235,6 +238,7 @@ final class Watermarks {
      * meanwhile. Called under the log's lock.
      */
     void changeTransactions(LogEnvironment.DiskTask change) throws IOException {
+        assert store.isLocked();
         synchronized (marksLock) {
             change.run();
             refreshFirstUnstable();

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.regent.broker.log.batch.AppendFailure;
+import io.regent.common.ExpiryClock;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -254,6 +255,7 @@ class BadProduceTest {
         LogEnvironment usual = new LogFixture(logDir).environment;
         LogEnvironment environment = new LogEnvironment(
                 clock,
+                ExpiryClock.of(clock::milliseconds),
                 usual.scheduler(),
                 usual.failures(),
                 usual.maxTransactionTimeoutMs(),

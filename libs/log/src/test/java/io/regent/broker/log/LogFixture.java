@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.common.ExpiryClock;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,7 +55,13 @@ public final class LogFixture {
         this.failures = failures;
         this.dir = logDir.resolve("orders-0").toFile();
         this.environment = new LogEnvironment(
-                time, scheduler, failures, 900_000, new ProducerStateManagerConfig(86_400_000, verifying), silent());
+                time,
+                ExpiryClock.of(time::milliseconds),
+                scheduler,
+                failures,
+                900_000,
+                new ProducerStateManagerConfig(86_400_000, verifying),
+                silent());
     }
 
     public static LogValidator.MetricsRecorder silent() {
@@ -162,6 +169,8 @@ public final class LogFixture {
     public static void forceLogStart(PartitionLog log, long offset) throws ReflectiveOperationException {
         var watermarks = PartitionLog.class.getDeclaredField("watermarks");
         watermarks.setAccessible(true);
-        ((Watermarks) watermarks.get(log)).moveLogStart(offset);
+        synchronized (log.store().lock()) {
+            ((Watermarks) watermarks.get(log)).moveLogStart(offset);
+        }
     }
 }

@@ -11,7 +11,9 @@ import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.common.Invariant;
 import io.regent.testing.Violates;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -140,7 +142,9 @@ class PartitionLogTest {
         append(log, "2");
         log.updateHighWatermark(2);
         // This stands for a faulty truncation that forgets the high watermark.
-        log.store().truncateTo(1);
+        synchronized (log.store().lock()) {
+            log.store().truncateTo(1);
+        }
         long bytes = log.sizeInBytes();
 
         assertThatThrownBy(() -> log.truncateTo(0))
@@ -150,6 +154,49 @@ class PartitionLogTest {
         assertThatThrownBy(log::deleteOldSegments).isInstanceOf(KafkaStorageException.class);
         assertThatThrownBy(log::delete).isInstanceOf(KafkaStorageException.class);
         assertThat(log.sizeInBytes()).isPositive().isEqualTo(bytes);
+    }
+
+    @Test
+    @Violates("no segment would remain")
+    void removingEverySegmentIsAViolation() {
+        assertGoesOfflineWithItsRecords(
+                () -> log.store().remove(log.store().segments().values()));
+    }
+
+    @Test
+    @Violates("compaction would replace the active segment")
+    void replacingTheActiveSegmentIsAViolation() {
+        assertGoesOfflineWithItsRecords(
+                () -> log.maintenance().replace(List.of(), List.of(log.store().active())));
+    }
+
+    @Test
+    @Violates("recovery point 2 would pass the log end 1")
+    void aRecoveryPointBeyondTheEndIsAViolation() {
+        assertGoesOfflineWithItsRecords(() -> log.store().markFlushed(2));
+        assertThat(log.store().recoveryPoint()).isZero();
+    }
+
+    private void assertGoesOfflineWithItsRecords(LogEnvironment.DiskTask faultyChange) {
+        append(log, "1");
+        File segment = log.store().active().log().file();
+
+        synchronized (log.store().lock()) {
+            assertThatThrownBy(faultyChange::run).isInstanceOf(KafkaStorageException.class);
+        }
+
+        assertThat(log.store().hasViolation()).isTrue();
+        assertThat(segment).isNotEmpty();
+        assertThat(fixture.failures.hasOfflineLogDir(log.logDir())).isFalse();
+    }
+
+    @Test
+    @Violates("A log changes only under its lock")
+    void aChangeWithoutTheLockIsAViolation() {
+        append(log, "1");
+
+        assertThatThrownBy(() -> log.store().truncateTo(0)).isInstanceOf(Invariant.Violation.class);
+        assertThat(log.logEndOffset()).isEqualTo(1);
     }
 
     @Test

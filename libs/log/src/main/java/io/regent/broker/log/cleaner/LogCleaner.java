@@ -305,7 +305,7 @@ public final class LogCleaner {
     }
 
     private boolean isInUse(PartitionLog log) {
-        return !environment.failures().hasOfflineLogDir(log.logDir())
+        return !environment.isOffline(log.logDir())
                 && !log.store().hasViolation()
                 && current.apply(log.topicPartition()).filter(log::equals).isPresent();
     }

@@ -63,7 +63,7 @@ public final class LogDirectories {
     }
 
     private boolean isOffline(LogDirectory dir) {
-        return environment.failures().hasOfflineLogDir(dir.path());
+        return environment.isOffline(dir.path());
     }
 
     public Optional<LogDirectory> find(String path) {

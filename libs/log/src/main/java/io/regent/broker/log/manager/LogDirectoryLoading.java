@@ -109,7 +109,7 @@ final class LogDirectoryLoading {
      */
     private void correctCheckpoints(Snapshot snapshot) {
         LogDirectory directory = snapshot.directory;
-        if (environment.failures().hasOfflineLogDir(directory.path())) {
+        if (environment.isOffline(directory.path())) {
             return;
         }
         Map<TopicPartition, PartitionLog> inside = new HashMap<>();
@@ -156,7 +156,7 @@ final class LogDirectoryLoading {
                 snapshots.stream().flatMap(snapshot -> snapshot.marker.stream()).toList();
         long epoch = CleanShutdown.commonEpoch(markers, settings.logDirs().size());
         if (epoch == RegistrationTag.UNCLEAN
-                || directories.stream().map(LogDirectory::path).anyMatch(environment.failures()::hasOfflineLogDir)) {
+                || directories.stream().map(LogDirectory::path).anyMatch(environment::isOffline)) {
             return RegistrationTag.UNCLEAN;
         }
         Set<String> incomplete = incompleteLogs();
@@ -188,7 +188,7 @@ final class LogDirectoryLoading {
     }
 
     private boolean isLost(PartitionLog log) {
-        boolean lost = environment.failures().hasOfflineLogDir(log.logDir());
+        boolean lost = environment.isOffline(log.logDir());
         if (lost) {
             log.closeHandlers();
         }
@@ -220,7 +220,7 @@ final class LogDirectoryLoading {
     }
 
     private void submit(LogDirectory directory, List<ExecutorService> pools, List<Future<?>> jobs) {
-        if (environment.failures().hasOfflineLogDir(directory.path())) {
+        if (environment.isOffline(directory.path())) {
             return;
         }
         Snapshot snapshot;
@@ -292,7 +292,7 @@ final class LogDirectoryLoading {
     }
 
     private void open(LogDirectory directory, File dir, Snapshot snapshot) {
-        if (isOver || environment.failures().hasOfflineLogDir(directory.path())) {
+        if (isOver || environment.isOffline(directory.path())) {
             return;
         }
         try {

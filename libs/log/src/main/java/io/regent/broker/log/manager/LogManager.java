@@ -15,6 +15,7 @@ import io.regent.broker.log.directory.LogDirFailureListener;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
 import io.regent.common.ExpiryClock;
+import io.regent.common.Invariant;
 import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.TieredTopics;
 import java.io.File;
@@ -373,6 +374,7 @@ public final class LogManager implements AutoCloseable {
 
     /** Puts a copy in its log's place, for {@link LogMoves}, which holds the lock. */
     void replace(PartitionLog copy) {
+        assert Invariant.holds(Thread.holdsLock(lock), "A copy replaces its log under the manager's lock");
         logs.put(copy);
     }
 

@@ -16,6 +16,7 @@ import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.PartitionLog;
+import io.regent.common.ExpiryClock;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -156,6 +157,7 @@ class LogCostTest {
     private void recover(File dir) {
         LogEnvironment environment = new LogEnvironment(
                 time,
+                ExpiryClock.of(time::milliseconds),
                 new FakeScheduler(time),
                 new LogDirFailureChannel(1),
                 900_000,

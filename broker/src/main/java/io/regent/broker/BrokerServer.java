@@ -1,7 +1,7 @@
 package io.regent.broker;
 
 import io.regent.broker.assembly.BrokerAssembly;
-import io.regent.broker.lifecycle.RunningNode;
+import io.regent.broker.assembly.RunningNode;
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataSnapshot;

@@ -178,6 +178,10 @@ public final class BrokerApis implements AutoCloseable {
                 this.config.getInt(ServerConfigs.FETCH_MAX_BYTES_CONFIG));
     }
 
+    public BrokerShortage shortage() {
+        return components.shortage();
+    }
+
     public NewProducers newProducers() {
         return newProducers;
     }

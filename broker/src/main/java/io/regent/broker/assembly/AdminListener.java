@@ -34,9 +34,15 @@ public final class AdminListener {
     private Optional<AdminTls> tls = Optional.empty();
     private Optional<AdminEndpoint.Running> running = Optional.empty();
 
-    AdminListener(BrokerConfig config, ShutdownStack parts) {
+    /**
+     * Opens the endpoint, which responds to probes from now until all other parts are closed.
+     *
+     * @throws StartupException when the address or the certificates cannot be used
+     */
+    AdminListener(BrokerConfig config, ShutdownStack parts, Metrics sensors) {
         this.config = config;
         this.parts = parts;
+        config.adminListener().ifPresent(address -> open(address, sensors));
     }
 
     /** Responds to probes during work that precedes the broker's start, and that may wait for ZooKeeper. */
@@ -44,23 +50,14 @@ public final class AdminListener {
         ShutdownStack parts = new ShutdownStack();
         try {
             SecurityProviders.install(config);
-            new AdminListener(config, parts).open(parts.keep("sensors", new Metrics()));
+            var unused = new AdminListener(config, parts, parts.keep("sensors", new Metrics()));
             work.run();
         } finally {
             parts.closeAll();
         }
     }
 
-    /**
-     * Responds to probes from now until all other parts are closed.
-     *
-     * @throws StartupException when the address or the certificates cannot be used
-     */
-    void open(Metrics sensors) {
-        Optional<InetSocketAddress> address = config.adminListener();
-        if (address.isEmpty()) {
-            return;
-        }
+    private void open(InetSocketAddress address, Metrics sensors) {
         Optional<AdminEndpoint> endpoint =
                 ServiceLoader.load(AdminEndpoint.class).findFirst();
         if (endpoint.isEmpty()) {
@@ -80,7 +77,7 @@ public final class AdminListener {
                 tls.map(certificates -> certificates::newEngine),
                 RegentConfigs.adminUsers(config.getPassword(RegentConfigs.ADMIN_USERS_CONFIG)));
         try {
-            running = Optional.of(endpoint.get().serve(address.get(), protection));
+            running = Optional.of(endpoint.get().serve(address, protection));
         } catch (IOException e) {
             throw new StartupException(RegentConfigs.ADMIN_LISTENER_CONFIG + "="
                     + config.getString(RegentConfigs.ADMIN_LISTENER_CONFIG) + " cannot be used: " + e.getMessage());

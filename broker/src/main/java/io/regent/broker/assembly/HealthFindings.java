@@ -17,6 +17,12 @@ import java.util.function.Supplier;
 final class HealthFindings {
     private final List<Supplier<List<HealthFinding>>> problems = new CopyOnWriteArrayList<>();
     private final List<Supplier<List<HealthFinding>>> warnings = new CopyOnWriteArrayList<>();
+    private volatile Supplier<HealthReport> replicas = () -> HealthReport.NONE;
+
+    /** Sets the source of the report on this node's replicas, to which all other findings are added. */
+    void replicasFrom(Supplier<HealthReport> source) {
+        replicas = source;
+    }
 
     /** A problem makes {@code regent health} exit with 1. It changes no probe. */
     void problemsFrom(Supplier<List<HealthFinding>> source) {
@@ -28,7 +34,9 @@ final class HealthFindings {
         warnings.add(source);
     }
 
-    HealthReport addTo(HealthReport report) {
+    /** The report of a stalled disk replaces that on the replicas. */
+    HealthReport report(int nodeId, boolean isStalled) {
+        HealthReport report = isStalled ? HealthReport.ofStall(nodeId) : replicas.get();
         return report.with(ask(problems), ask(warnings));
     }
 

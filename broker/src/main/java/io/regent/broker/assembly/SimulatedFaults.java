@@ -1,15 +1,14 @@
 package io.regent.broker.assembly;
 
 import io.regent.broker.cluster.controller.LocalControllerNode;
-import io.regent.broker.lifecycle.FaultInjection;
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.lifecycle.StoppableClock;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.network.RequestServer;
 import io.regent.zk.client.ZooKeeperSession;
 
-/** The one class that knows which threads a hang must block, and what a crash must disconnect. */
-final class SimulatedFaults implements FaultInjection {
+/** Makes a broker look as if its process hung or died, in a JVM that continues to run. Thread-safe. */
+public final class SimulatedFaults {
     private final StoppableClock clock;
     private final ZooKeeperSession zooKeeper;
     private final RequestServer server;
@@ -18,7 +17,7 @@ final class SimulatedFaults implements FaultInjection {
     private volatile boolean cutOff;
 
     /** @param clock blocks the threads of the parts that were created with it */
-    public SimulatedFaults(
+    SimulatedFaults(
             StoppableClock clock,
             ZooKeeperSession zooKeeper,
             RequestServer server,
@@ -31,7 +30,7 @@ final class SimulatedFaults implements FaultInjection {
         this.logs = logs;
     }
 
-    @Override
+    /** Blocks every thread that sends a request or a response, until {@link #resume}. */
     public void hang() {
         clock.stop();
         zooKeeper.executeOnNetworkThread(clock::awaitRunning);
@@ -39,12 +38,15 @@ final class SimulatedFaults implements FaultInjection {
         controller.executeOnNetworkThreads(clock::awaitRunning);
     }
 
-    @Override
+    /** Ends a hang. Does nothing if the broker is not hanging. */
     public void resume() {
         clock.run();
     }
 
-    @Override
+    /**
+     * Ends a hang, and leaves connections, ZooKeeper and logs as a crash would. The parts must still be closed; they do
+     * no IO then.
+     */
     public void cutOff() {
         resume();
         cutOff = true;
@@ -57,8 +59,7 @@ final class SimulatedFaults implements FaultInjection {
         steps.closeAll();
     }
 
-    @Override
-    public boolean isCutOff() {
+    boolean isCutOff() {
         return cutOff;
     }
 }

@@ -3,6 +3,8 @@ package io.regent.broker.lifecycle;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,14 @@ public final class ShutdownStack {
     public <T extends AutoCloseable> T keep(String name, T part) {
         push(name, part);
         return part;
+    }
+
+    /** Returns an executor with one thread, which is interrupted when its turn to close comes. */
+    public ExecutorService startExecutor(String threadName) {
+        ExecutorService executor = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().daemon().name(threadName).factory());
+        push("thread " + threadName, executor::shutdownNow);
+        return executor;
     }
 
     /** Moves a part to the top of the stack, so that it is closed before all other parts pushed so far. */

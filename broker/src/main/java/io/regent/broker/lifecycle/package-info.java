@@ -1,6 +1,6 @@
 /**
- * This package stops the parts of a broker in sequence, and defines the hang and the crash that tests can inject.
+ * This package stops the parts of a broker in sequence, and has the clock with which tests make a broker hang.
  *
- * <p>Begin with {@code ShutdownStack} and {@code FaultInjection}.
+ * <p>Begin with {@code ShutdownStack}.
  */
 package io.regent.broker.lifecycle;

@@ -101,6 +101,15 @@ public final class DelayedOperations implements AutoCloseable {
         fetch.check(partition);
     }
 
+    /** Makes fetch sessions read the partition again. It completes no request, so any lock may be held. */
+    void invalidateFetches(TopicPartition partition) {
+        fetch.invalidate(partition);
+    }
+
+    boolean hasWaitingDeletions() {
+        return deleteRecords.delayed() > 0;
+    }
+
     /** Checks waiting deletions of records only: the low watermark may have risen. */
     public void checkDeleteRecords(TopicPartition partition) {
         deleteRecords.checkAndComplete(partition);

@@ -5,6 +5,7 @@ import io.regent.broker.log.DiskFullException;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SpaceLevel;
 import io.regent.broker.replica.IsrPolicy.LeaderView;
+import io.regent.common.Invariant;
 import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.WriteRefusal;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -27,7 +29,7 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  *
  * <p>{@link Partition} owns it, and calls it under its lock as each method says. It sends nothing: {@link IsrProposals}
  * does. Each leader epoch has a new instance. Responses for an earlier epoch find their instance retired, and are
- * dropped.
+ * dropped. A change that breaks these rules takes the replica offline.
  */
 public final class LeaderState implements WriteRefusal.Leader {
 
@@ -55,6 +57,7 @@ public final class LeaderState implements WriteRefusal.Leader {
     public record Takeover(long endOffset, long atMs) {}
 
     private final PartitionContext context;
+    private final ReentrantReadWriteLock lock;
     private volatile PartitionLog log;
     private final PartitionId partitionId;
     private final Start start;
@@ -69,8 +72,15 @@ public final class LeaderState implements WriteRefusal.Leader {
     private volatile int partitionEpoch;
     private volatile boolean retired;
 
-    private LeaderState(PartitionContext context, PartitionLog log, Start start, int ledSince, Takeover takeover) {
+    private LeaderState(
+            PartitionContext context,
+            ReentrantReadWriteLock lock,
+            PartitionLog log,
+            Start start,
+            int ledSince,
+            Takeover takeover) {
         this.context = context;
+        this.lock = lock;
         this.log = log;
         this.partitionId = new PartitionId(
                 log.topicPartition().topic(), log.topicPartition().partition());
@@ -85,10 +95,12 @@ public final class LeaderState implements WriteRefusal.Leader {
      * Begins an epoch. A leader that is elected again keeps what it knows of the ISR's positions, unless it missed an
      * epoch.
      *
+     * @param lock the partition's lock, which this class never takes, but checks
      * @param before this broker's state as leader in the newest epoch that it knows of, if it led then
      */
     static LeaderState begin(
             PartitionContext context,
+            ReentrantReadWriteLock lock,
             PartitionLog log,
             Start start,
             Collection<Integer> replicas,
@@ -97,6 +109,7 @@ public final class LeaderState implements WriteRefusal.Leader {
         long nowMs = context.time().milliseconds();
         LeaderState next = new LeaderState(
                 context,
+                lock,
                 log,
                 start,
                 before.map(state -> state.ledSince).orElse(start.leaderEpoch()),
@@ -119,6 +132,7 @@ public final class LeaderState implements WriteRefusal.Leader {
      * Under the write lock: continues on a copy of the log, in which the followers' offsets have other file positions.
      */
     void switchTo(PartitionLog copy) {
+        checkChangeable();
         log = copy;
         followers.replaceAll((id, state) -> state.in(copy));
     }
@@ -169,25 +183,31 @@ public final class LeaderState implements WriteRefusal.Leader {
 
     /** Under the write lock: adds a pending change to the committed ISR. */
     void propose(IsrState.Pending change) {
+        checkChangeable();
+        check(!isr.isInFlight(), "a second change of the ISR would be pending");
         isr = change;
     }
 
     /** Under the write lock: withdraws a change that the controller certainly did not make. */
     void withdraw(IsrState.Pending change) {
+        checkChangeable();
+        check(change.equals(isr), "a change of the ISR that is not pending would be withdrawn");
         isr = change.committed();
-        context.operations().fetch().invalidate(log.topicPartition());
+        context.operations().invalidateFetches(log.topicPartition());
     }
 
     /** Under the write lock: takes over the ISR that the controller confirmed, with its partition epoch. */
     void commit(Set<Integer> confirmed, int epoch) {
+        checkChangeable();
         isr = new IsrState.Committed(confirmed);
         partitionEpoch = epoch;
         // Make fetch sessions read the partition again, so that an idle follower that has left the ISR can rejoin.
-        context.operations().fetch().invalidate(log.topicPartition());
+        context.operations().invalidateFetches(log.topicPartition());
     }
 
     /** Under the write lock: takes over a new replica assignment within the epoch. */
     void assign(Collection<Integer> replicas) {
+        checkChangeable();
         followers.keySet().removeIf(id -> !replicas.contains(id));
         for (int replica : replicas) {
             if (replica != context.brokerId()) {
@@ -198,7 +218,7 @@ public final class LeaderState implements WriteRefusal.Leader {
 
     @Override
     public boolean isStalled() {
-        return context.logs().stalls().refusesWrites(log.logDir());
+        return context.stalls().refusesWrites(log.logDir());
     }
 
     @Override
@@ -250,7 +270,10 @@ public final class LeaderState implements WriteRefusal.Leader {
                 && !context.unreliablePeers().get().keepsOut(follower, isr.isr(), minIsr(), this::keepsUp);
     }
 
-    /** The metadata alone does not tell, since a suspected broker stays in it while it leads any partition. */
+    /**
+     * The metadata alone does not show whether a member keeps up, since a suspected broker stays in it while it leads
+     * any partition.
+     */
     private boolean keepsUp(int member) {
         return member == context.brokerId()
                 || (isAlive(member)
@@ -334,6 +357,8 @@ public final class LeaderState implements WriteRefusal.Leader {
      * @throws ApiException for a {@link WriteRefusal}; nothing is appended
      */
     LogAppendInfo append(MemoryRecords records, AppendOrigin origin, int requiredAcks, VerificationGuard guard) {
+        assert Invariant.holds(keepsRole(), "Only the current leader appends, under the partition's lock");
+        assert Invariant.holds(log.logEndOffset() >= epochStartOffset(), "A leader's log is never truncated");
         WriteRefusal refusal = WriteRefusal.of(this, origin == AppendOrigin.CLIENT, requiredAcks == -1);
         if (refusal != WriteRefusal.NONE) {
             throw errorFor(refusal);
@@ -376,6 +401,7 @@ public final class LeaderState implements WriteRefusal.Leader {
 
     /** Under the read lock: records a follower's fetch. @return whether its log end changed */
     boolean fetched(int follower, FollowerState.Fetched fetch) {
+        assert Invariant.holds(keepsRole(), "Only the current leader records a fetch, under the partition's lock");
         FollowerState before;
         // Repeats only if another fetch of the same follower was recorded meanwhile.
         do {
@@ -384,7 +410,7 @@ public final class LeaderState implements WriteRefusal.Leader {
         if (before.idle().lasts()) {
             // Another session of the follower is idle on this partition, and relies on the state that this fetch
             // replaced.
-            context.operations().fetch().invalidate(log.topicPartition());
+            context.operations().invalidateFetches(log.topicPartition());
         }
         return fetch.offset().messageOffset != before.endOffsetValue();
     }
@@ -397,6 +423,7 @@ public final class LeaderState implements WriteRefusal.Leader {
 
     /** Under the read or write lock: raises the high watermark as far as the ISR has come. @return whether it rose */
     boolean maybeIncrementHighWatermark() {
+        assert Invariant.holds(keepsRole(), "Only the current leader commits records, under the partition's lock");
         if (isr.isr().size() < minIsr()) {
             return false;
         }
@@ -418,10 +445,26 @@ public final class LeaderState implements WriteRefusal.Leader {
     public long lowWatermark() {
         long lowest = log.logStartOffset();
         for (Map.Entry<Integer, FollowerState> entry : followers.entrySet()) {
-            if (context.metadata().current().isAlive(entry.getKey())) {
+            if (isAlive(entry.getKey())) {
                 lowest = Math.min(lowest, entry.getValue().logStartOffset());
             }
         }
         return lowest;
+    }
+
+    /** Whether this state is the current one, and stays so because the calling thread holds the partition's lock. */
+    private boolean keepsRole() {
+        return !retired && (lock.getReadHoldCount() > 0 || lock.isWriteLockedByCurrentThread());
+    }
+
+    private void checkChangeable() {
+        check(lock.isWriteLockedByCurrentThread(), "the leader's state would change without the write lock");
+        check(!retired, "the state of a former leader epoch would change");
+    }
+
+    private void check(boolean condition, String violation) {
+        if (!condition) {
+            throw log.store().violation(violation);
+        }
     }
 }

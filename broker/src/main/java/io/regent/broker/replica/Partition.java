@@ -3,6 +3,7 @@ package io.regent.broker.replica;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.regent.broker.log.PartitionLog;
+import io.regent.common.Invariant;
 import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.WriteRefusal;
@@ -233,11 +234,11 @@ public final class Partition {
      * @return whether the leader epoch is a new one
      */
     public boolean makeLeader(LeaderAndIsrPartitionState state, LogSource source) {
-        boolean[] raised = new boolean[1];
-        boolean isNewEpoch = underWrite(() -> {
+        record Outcome(boolean isNewEpoch, boolean highWatermarkRose) {}
+        Outcome outcome = underWrite(() -> {
             boolean newEpoch = state.leaderEpoch() > leaderEpoch;
             if (!newEpoch && (leader.isEmpty() || state.partitionEpoch() <= partitionEpoch())) {
-                return false;
+                return new Outcome(false, false);
             }
             PartitionLog own = openLog(source, state);
             assignment = new ReplicaAssignment(state.replicas(), state.addingReplicas(), state.removingReplicas());
@@ -248,13 +249,12 @@ public final class Partition {
                 same.assign(state.replicas());
                 same.commit(ImmutableSet.copyOf(state.isr()), state.partitionEpoch());
             }
-            raised[0] = leader.orElseThrow().maybeIncrementHighWatermark();
-            return newEpoch;
+            return new Outcome(newEpoch, leader.orElseThrow().maybeIncrementHighWatermark());
         });
-        if (raised[0]) {
-            context.operations().checkAndCompleteAll(topicPartition);
+        if (outcome.highWatermarkRose()) {
+            completeRequests();
         }
-        return isNewEpoch;
+        return outcome.isNewEpoch();
     }
 
     /** Whether another broker may have become the leader, although no controller has said so to this broker. */
@@ -270,7 +270,7 @@ public final class Partition {
         own.tombstones().limitToEnd();
         var start = new LeaderState.Start(
                 state.leaderEpoch(), own.logEndOffset(), state.partitionEpoch(), ImmutableSet.copyOf(state.isr()));
-        leader = Optional.of(LeaderState.begin(context, own, start, state.replicas(), leader));
+        leader = Optional.of(LeaderState.begin(context, lock, own, start, state.replicas(), leader));
         leaderEpoch = state.leaderEpoch();
         leaderId = context.brokerId();
         leaderLost = false;
@@ -357,7 +357,7 @@ public final class Partition {
             return state.maybeIncrementHighWatermark();
         });
         if (raised) {
-            context.operations().checkAndCompleteAll(topicPartition);
+            completeRequests();
         }
     }
 
@@ -381,8 +381,7 @@ public final class Partition {
     public Appended appendAsLeader(
             MemoryRecords records, AppendOrigin origin, int requiredAcks, VerificationGuard guard) {
         // This precedes the lock, for which a change of the role may wait behind a stalled append.
-        if (log.filter(own -> context.logs().stalls().refusesWrites(own.logDir()))
-                .isPresent()) {
+        if (log.filter(own -> context.stalls().refusesWrites(own.logDir())).isPresent()) {
             throw leader.orElseThrow(this::notLeader).errorFor(WriteRefusal.STALLED_DISK);
         }
         lock.readLock().lock();
@@ -410,7 +409,7 @@ public final class Partition {
             PartitionReader.Limits limits,
             long nowMs,
             IdleSpell idle) {
-        boolean lowWatermarkWanted = context.operations().deleteRecords().delayed() > 0;
+        boolean lowWatermarkWanted = context.operations().hasWaitingDeletions();
         LeaderState state;
         Supplier<LogReadInfo> reading = () -> new PartitionReader(this).readUnguarded(params, wanted, limits);
         int seen = settledChanges();
@@ -451,7 +450,7 @@ public final class Partition {
             }
         }
         if (raised || (lowWatermarkWanted && state.lowWatermark() > lowBefore)) {
-            context.operations().checkAndCompleteAll(topicPartition);
+            completeRequests();
         }
         return read;
     }
@@ -504,7 +503,7 @@ public final class Partition {
      */
     public void maybeIncrementHighWatermark() {
         if (underRead(() -> leader.map(LeaderState::maybeIncrementHighWatermark).orElse(false))) {
-            context.operations().checkAndCompleteAll(topicPartition);
+            completeRequests();
         }
     }
 
@@ -539,6 +538,7 @@ public final class Partition {
      * it runs again under the lock, when the page cache has what it needs. The caller must not hold the lock.
      */
     public <T> T read(Supplier<T> work) {
+        assert Invariant.holds(holdsNoLock(), "A read begins outside the partition's locks");
         int seen = settledChanges();
         try {
             T result = under(files.readLock(), work);
@@ -572,6 +572,7 @@ public final class Partition {
     }
 
     private <T> T withoutReaders(Supplier<T> work) {
+        assert Invariant.holds(holdsNoLock(), "A log is replaced or removed from outside the partition's locks");
         return under(files.writeLock(), () -> underWrite(work));
     }
 
@@ -580,6 +581,12 @@ public final class Partition {
     }
 
     private <T> T underWrite(Supplier<T> work) {
+        // Under the read lock this thread would wait for itself. Under the write lock it would make the counter even.
+        if (lock.getReadHoldCount() + lock.getWriteHoldCount() > 0) {
+            String what = "a change of " + topicPartition + " would begin under the partition's lock";
+            throw log.<RuntimeException>map(own -> own.store().violation(what))
+                    .orElseGet(() -> Invariant.violated(what));
+        }
         return under(lock.writeLock(), () -> {
             changes.incrementAndGet();
             try {
@@ -592,8 +599,19 @@ public final class Partition {
         });
     }
 
+    private void completeRequests() {
+        assert Invariant.holds(holdsNoLock(), "Waiting requests are completed outside the partition's locks");
+        context.operations().checkAndCompleteAll(topicPartition);
+    }
+
+    /** Whether the calling thread holds neither {@link #files} nor {@link #lock}. */
+    private boolean holdsNoLock() {
+        return files.getReadHoldCount() + files.getWriteHoldCount() + lock.getReadHoldCount() + lock.getWriteHoldCount()
+                == 0;
+    }
+
     private void invalidateFetches() {
-        context.operations().fetch().invalidate(topicPartition);
+        context.operations().invalidateFetches(topicPartition);
     }
 
     private static <T> T under(Lock held, Supplier<T> work) {

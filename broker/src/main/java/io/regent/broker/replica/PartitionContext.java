@@ -1,5 +1,6 @@
 package io.regent.broker.replica;
 
+import io.regent.broker.log.manager.DiskStalls;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.common.MonotonicTime;
@@ -10,7 +11,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What all partitions of a broker share. Immutable; any thread may use it.
+ * What all partitions of a broker share. Immutable; any thread may use it. A class that needs only a few of these parts
+ * takes them as parameters instead.
  *
  * @param time for lag times, pauses and timeouts
  * @param brokerEpoch this broker's present epoch, the czxid of its registration
@@ -19,6 +21,7 @@ public record PartitionContext(
         ReplicaSettings settings,
         MonotonicTime time,
         LogManager logs,
+        DiskStalls stalls,
         MetadataCache metadata,
         AlterPartitionChannel isrChanges,
         LongSupplier brokerEpoch,

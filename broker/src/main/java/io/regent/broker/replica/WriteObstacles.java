@@ -1,9 +1,12 @@
 package io.regent.broker.replica;
 
 import io.regent.broker.log.SpaceLevel;
+import io.regent.broker.log.manager.LogManager;
+import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
 import io.regent.common.HealthFinding;
+import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.WriteRefusal;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -21,7 +25,13 @@ import org.apache.kafka.common.internals.Topic;
  *
  * @param suspected the brokers that this node suspects
  */
-public record WriteObstacles(PartitionContext context, PartitionRegistry partitions, Set<Integer> suspected) {
+public record WriteObstacles(
+        int brokerId,
+        LogManager logs,
+        MetadataCache metadata,
+        Supplier<UnreliablePeers> unreliablePeers,
+        PartitionRegistry partitions,
+        Set<Integer> suspected) {
     private static final HealthFinding.Kind VIOLATED = new HealthFinding.Kind(
             "invariant-violated", "broker {} has taken {} of its replicas offline for a violated invariant");
     private static final HealthFinding.Kind TIERED = new HealthFinding.Kind(
@@ -56,9 +66,9 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
     /** One finding for each kind of obstacle. Takes about as long as a Metadata response for all topics. */
     public List<HealthFinding> describe() {
         Map<Obstacle, List<String>> topics = new EnumMap<>(Obstacle.class);
-        for (TopicMetadata topic : context.metadata().current().topics()) {
+        for (TopicMetadata topic : metadata.current().topics()) {
             topic.partitions()
-                    .filter(announced -> announced.isr().contains(context.brokerId()))
+                    .filter(announced -> announced.isr().contains(brokerId))
                     .flatMap(announced ->
                             of(new TopicPartition(topic.name(), announced.partition()), announced).stream())
                     .forEach(obstacle -> topics.computeIfAbsent(obstacle, unused -> new ArrayList<>())
@@ -73,40 +83,39 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
     /** @param topics the topic of each partition that has the obstacle */
     private HealthFinding finding(Obstacle obstacle, List<String> topics) {
         String count = topics.size() + (topics.size() == 1 ? " partition" : " partitions");
-        return obstacle.kind().of(context.brokerId(), count).withTopics(topics);
+        return obstacle.kind().of(brokerId, count).withTopics(topics);
     }
 
     /** These count even after another replica has taken over, because only an operator can end them. */
     private Stream<HealthFinding> violations() {
-        long count = context.logs().allLogs().stream()
+        long count = logs.allLogs().stream()
                 .filter(log -> log.store().hasViolation())
                 .count();
-        return count == 0 ? Stream.empty() : Stream.of(VIOLATED.of(context.brokerId(), count));
+        return count == 0 ? Stream.empty() : Stream.of(VIOLATED.of(brokerId, count));
     }
 
     /** Only an operator can end these, so they count outside the ISR too. */
     private Stream<HealthFinding> tiered() {
-        List<String> topics = context.logs().tiered().stream()
-                .filter(id -> context.metadata()
-                        .current()
+        List<String> topics = logs.tiered().stream()
+                .filter(id -> metadata.current()
                         .partition(id)
-                        .filter(announced -> announced.replicas().contains(context.brokerId()))
+                        .filter(announced -> announced.replicas().contains(brokerId))
                         .isPresent())
                 .map(TopicPartition::topic)
                 .toList();
         return topics.isEmpty()
                 ? Stream.empty()
-                : Stream.of(TIERED.of(context.brokerId(), topics.size()).withTopics(topics));
+                : Stream.of(TIERED.of(brokerId, topics.size()).withTopics(topics));
     }
 
     private Optional<Obstacle> of(TopicPartition id, PartitionMetadata announced) {
-        if (context.logs().tiered().contains(id)) {
+        if (logs.tiered().contains(id)) {
             return Optional.empty();
         }
         if (partitions.isOffline(id)) {
             return Optional.of(Obstacle.OFFLINE);
         }
-        if (announced.leader() != context.brokerId()) {
+        if (announced.leader() != brokerId) {
             return Optional.empty();
         }
         Optional<Partition> partition = partitions.find(id);
@@ -137,8 +146,8 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
         if (partition.isUnderMinIsr()) {
             return Optional.of(Obstacle.UNDER_MIN_ISR);
         }
-        boolean waits = leader.isr().isr().stream()
-                .anyMatch(member -> member != context.brokerId() && isUnreached(member, leader));
+        boolean waits =
+                leader.isr().isr().stream().anyMatch(member -> member != brokerId && isUnreached(member, leader));
         return waits ? Optional.of(Obstacle.UNREACHED_MEMBER) : Optional.empty();
     }
 
@@ -146,8 +155,8 @@ public record WriteObstacles(PartitionContext context, PartitionRegistry partiti
     private boolean isUnreached(int member, LeaderState leader) {
         FollowerState follower = leader.followers().getOrDefault(member, FollowerState.UNKNOWN);
         return suspected.contains(member)
-                || !context.metadata().current().isAlive(member)
-                || (context.unreliablePeers().get().cutOff().contains(member)
+                || !metadata.current().isAlive(member)
+                || (unreliablePeers.get().cutOff().contains(member)
                         && follower.endOffsetValue() < leader.log().logEndOffset());
     }
 }

@@ -75,9 +75,18 @@ final class ControlRequestProcessor {
         this.awaitedFollowers = awaitedFollowers;
         this.moves = moves;
         this.listeners = listeners;
-        this.strays = new StrayReplicas(context, partitions);
-        this.tiered = new TieredReplicas(context);
-        this.removal = new ReplicaRemoval(context, partitions, watermarks, fetchers, tiered, listeners);
+        this.strays = new StrayReplicas(context.brokerId(), context.logs(), context.metadata(), partitions);
+        this.tiered =
+                new TieredReplicas(context.brokerId(), context.logs().tiered(), context.metadata(), context.time());
+        this.removal = new ReplicaRemoval(
+                context.logs(),
+                context.operations(),
+                context.traffic(),
+                partitions,
+                watermarks,
+                fetchers,
+                tiered,
+                listeners);
     }
 
     /** A part of a LeaderAndIsr request while it is handled, with the partitions that changed their role. */

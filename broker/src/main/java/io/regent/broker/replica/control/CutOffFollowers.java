@@ -2,12 +2,13 @@ package io.regent.broker.replica.control;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.replica.Partition;
-import io.regent.broker.replica.PartitionContext;
 import io.regent.controller.status.UnreliablePeers;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.util.Scheduler;
 
 /**
@@ -25,7 +26,8 @@ final class CutOffFollowers {
     /** Longer than an idle follower's fetch waits by default. */
     static final long ROUND_MS = 750;
 
-    private final PartitionContext context;
+    private final Supplier<UnreliablePeers> unreliablePeers;
+    private final Time time;
     private final Scheduler scheduler;
     private final Consumer<Consumer<Partition>> forEachLed;
 
@@ -40,8 +42,13 @@ final class CutOffFollowers {
     @GuardedBy("this")
     private boolean stopped;
 
-    CutOffFollowers(PartitionContext context, Scheduler scheduler, Consumer<Consumer<Partition>> forEachLed) {
-        this.context = context;
+    CutOffFollowers(
+            Supplier<UnreliablePeers> unreliablePeers,
+            Time time,
+            Scheduler scheduler,
+            Consumer<Consumer<Partition>> forEachLed) {
+        this.unreliablePeers = unreliablePeers;
+        this.time = time;
         this.scheduler = scheduler;
         this.forEachLed = forEachLed;
     }
@@ -66,12 +73,12 @@ final class CutOffFollowers {
     }
 
     private boolean hasCut() {
-        return !context.unreliablePeers().get().cutOff().isEmpty();
+        return !unreliablePeers.get().cutOff().isEmpty();
     }
 
     private void check() {
-        UnreliablePeers peers = context.unreliablePeers().get();
-        long nowMs = context.time().milliseconds();
+        UnreliablePeers peers = unreliablePeers.get();
+        long nowMs = time.milliseconds();
         if (!cutOff.isEmpty() && cutOff.containsAll(peers.cutOff())) {
             if (nowMs - roundBeganMs < ROUND_MS) {
                 return;

@@ -6,8 +6,9 @@ import io.regent.broker.log.SpaceLevel;
 import io.regent.broker.log.manager.FutureLog;
 import io.regent.broker.log.manager.LogMoves;
 import io.regent.broker.replica.Partition;
-import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
+import io.regent.broker.replica.ReplicaSettings;
+import io.regent.broker.replica.ReplicationThrottles;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,18 +43,21 @@ public final class LogDirMover implements AutoCloseable {
 
     private static final long CLOSE_TIMEOUT_MS = 10_000;
 
-    private final PartitionContext context;
+    private final ReplicationThrottles throttles;
     private final PartitionRegistry partitions;
     private final LogMoves moves;
+    private final int chunkBytes;
     private final ScheduledThreadPoolExecutor threads;
     private final Map<TopicPartition, FutureLog> running = new ConcurrentHashMap<>();
 
-    LogDirMover(PartitionContext context, PartitionRegistry partitions) {
-        this.context = context;
+    LogDirMover(
+            ReplicaSettings settings, LogMoves moves, ReplicationThrottles throttles, PartitionRegistry partitions) {
+        this.throttles = throttles;
         this.partitions = partitions;
-        this.moves = context.logs().moves();
+        this.moves = moves;
+        this.chunkBytes = settings.fetchers().maxBytes();
         this.threads = new ScheduledThreadPoolExecutor(
-                context.settings().moves().threads(),
+                settings.moves().threads(),
                 Thread.ofPlatform()
                         .daemon()
                         .name("ReplicaAlterLogDirsThread-", 0)
@@ -117,7 +121,7 @@ public final class LogDirMover implements AutoCloseable {
                 end(copy);
             } else if (copy.log().space().is(SpaceLevel.TIGHT)) {
                 later(copy, RETRY_MS, 0);
-            } else if (context.throttles().holdsBackCopying()) {
+            } else if (throttles.holdsBackCopying()) {
                 later(copy, PAUSE_MS, 0);
             } else {
                 advance(copy);
@@ -166,8 +170,8 @@ public final class LogDirMover implements AutoCloseable {
             end(copy);
             return;
         }
-        FutureLog.Copied copied = copy.copy(current.get(), chunkBytes());
-        context.throttles().copied(copied.bytes());
+        FutureLog.Copied copied = copy.copy(current.get(), chunkBytes);
+        throttles.copied(copied.bytes());
         switch (copied.step()) {
             case ADVANCED -> later(copy, 0, 0);
             case STUCK -> later(copy, PAUSE_MS, 0);
@@ -178,15 +182,11 @@ public final class LogDirMover implements AutoCloseable {
     private void finish(Partition partition, FutureLog copy) {
         // Flushed before the lock is taken, so that appends wait for the rest only.
         copy.flush();
-        if (partition.replaceLog(() -> moves.finish(copy, chunkBytes()))) {
+        if (partition.replaceLog(() -> moves.finish(copy, chunkBytes))) {
             end(copy);
         } else {
             later(copy, 0, 0);
         }
-    }
-
-    private int chunkBytes() {
-        return context.settings().fetchers().maxBytes();
     }
 
     /** Ends the steps under way. Threads are not interrupted: that would close the files that they read. */

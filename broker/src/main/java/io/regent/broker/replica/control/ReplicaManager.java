@@ -6,12 +6,9 @@ import io.regent.broker.log.directory.LogDirFailureListener;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
-import io.regent.broker.replica.AlterPartitionChannel;
-import io.regent.broker.replica.DelayedOperations;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
-import io.regent.broker.replica.ReplicaMetrics;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.ReplicationThrottles;
 import io.regent.broker.replica.TopicTraffic;
@@ -24,8 +21,6 @@ import io.regent.broker.replica.serving.OffsetQueries;
 import io.regent.broker.replica.serving.PreferredReadReplica;
 import io.regent.broker.replica.serving.RecordDeletion;
 import io.regent.common.HealthFinding;
-import io.regent.common.MonotonicTime;
-import io.regent.controller.status.UnreliablePeers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,13 +32,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.StaleBrokerEpochException;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
 import org.apache.kafka.common.message.UpdateMetadataResponseData;
-import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.common.requests.AbstractControlRequest;
 import org.apache.kafka.common.requests.LeaderAndIsrRequest;
@@ -52,7 +45,6 @@ import org.apache.kafka.common.requests.StopReplicaRequest;
 import org.apache.kafka.common.requests.StopReplicaResponse;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.apache.kafka.common.requests.UpdateMetadataResponse;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.util.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +63,9 @@ public final class ReplicaManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaManager.class);
 
     private final PartitionContext context;
+    private final ReplicaSettings settings;
+    private final LogManager logs;
+    private final MetadataCache metadata;
     private final ControllerEpochGuard epochs;
     private final Scheduler scheduler;
     private final CutOffFollowers cutOff;
@@ -90,55 +85,31 @@ public final class ReplicaManager implements AutoCloseable {
     private final Queue<ScheduledFuture<?>> tasks = new ConcurrentLinkedQueue<>();
 
     /**
-     * What replication needs of the rest of the broker.
-     *
-     * @param isrChanges sends ISR changes to the controller
-     * @param brokerEpoch this broker's present epoch: the czxid of its registration
+     * @param context this manager closes its delayed operations and its metrics; the caller closes the rest afterwards
      * @param scheduler started already; closed by the caller, after this manager
-     * @param sensors closed by the caller, after this manager
-     * @param traffic closed by the caller, after this manager
-     * @param replicaSelector replica.selector.class, made and configured; empty for none
+     * @param selector the configured instance of replica.selector.class; empty for none
      */
-    public record Environment(
-            Time time,
-            LogManager logs,
-            MetadataCache metadata,
-            AlterPartitionChannel isrChanges,
-            LongSupplier brokerEpoch,
-            PartitionContext.Fence fence,
-            Supplier<UnreliablePeers> unreliablePeers,
+    public ReplicaManager(
+            PartitionContext context,
             Scheduler scheduler,
-            Metrics sensors,
-            TopicTraffic traffic,
-            Optional<ReplicaSelector> replicaSelector) {}
-
-    public ReplicaManager(ReplicaSettings settings, Environment environment, ControllerEpochGuard epochs) {
-        this.context = new PartitionContext(
-                settings,
-                new MonotonicTime(environment.time()),
-                environment.logs(),
-                environment.metadata(),
-                environment.isrChanges(),
-                environment.brokerEpoch(),
-                environment.fence(),
-                environment.unreliablePeers(),
-                new DelayedOperations(),
-                new ReplicaMetrics(environment.scheduler()),
-                environment.traffic(),
-                new ReplicationThrottles(settings, environment.sensors(), environment.time()));
+            Optional<ReplicaSelector> selector,
+            ControllerEpochGuard epochs) {
+        this.context = context;
+        this.settings = context.settings();
+        this.logs = context.logs();
+        this.metadata = context.metadata();
         this.epochs = epochs;
-        this.scheduler = environment.scheduler();
+        this.scheduler = scheduler;
         this.partitions = new PartitionRegistry(context);
-        this.cutOff = new CutOffFollowers(context, scheduler, this::forEachLed);
-        this.watermarks = new HighWatermarkCheckpoints(environment.logs());
+        this.cutOff = new CutOffFollowers(context.unreliablePeers(), context.time(), scheduler, this::forEachLed);
+        this.watermarks = new HighWatermarkCheckpoints(logs);
         this.spares = FetcherThread.spares(context, partitions);
         this.fetchers = new ReplicaFetchers(
                 settings.fetchers().fetchersPerBroker(), FetcherThread.factory(context, partitions, spares));
-        this.logDirMover = new LogDirMover(context, partitions);
-        this.survey = new ReplicaSurvey(context, partitions);
-        this.appends = new Appends(partitions, context);
-        PreferredReadReplica preferred =
-                new PreferredReadReplica(environment.replicaSelector(), environment.metadata());
+        this.logDirMover = new LogDirMover(settings, logs.moves(), context.throttles(), partitions);
+        this.survey = new ReplicaSurvey(settings, metadata, context.time(), partitions);
+        this.appends = new Appends(partitions, context.operations(), context.traffic(), metadata, context.time());
+        PreferredReadReplica preferred = new PreferredReadReplica(selector, metadata);
         this.fetches = new Fetches(partitions, preferred, context);
         this.control = new ControlRequestProcessor(
                 context,
@@ -149,34 +120,31 @@ public final class ReplicaManager implements AutoCloseable {
                 logDirMover,
                 leadershipListeners);
         this.offsets = new OffsetQueries(partitions);
-        this.recordDeletion = new RecordDeletion(partitions, context.operations(), context.logs());
+        this.recordDeletion = new RecordDeletion(partitions, context.operations(), logs);
     }
 
     /**
      * Reads the high watermarks of the last run, and starts the periodic checks for followers that lag or are cut off.
      */
     public void startup() {
-        context.logs().cleaner().holds().setOtherReplicas(survey);
+        logs.cleaner().holds().setOtherReplicas(survey);
         watermarks.load();
-        if (context.settings().outgoing().isSecured()) {
+        if (settings.outgoing().isSecured()) {
             spares.start();
         }
         context.metrics().countPartitions(partitions);
         context.metrics().watchFetchers(fetchers::maxLag);
-        context.metadata()
-                .addListener((now, deleted) ->
-                        fetchers.onMetadata(now, context.settings().interBrokerListener()));
+        metadata.addListener((now, deleted) -> fetchers.onMetadata(now, settings.interBrokerListener()));
         // A broker without a replica gets no StopReplica, but counts the requests that reach it by mistake.
-        context.metadata()
-                .addListener((now, deleted) ->
-                        deleted.forEach(gone -> context.traffic().forget(gone.topic())));
+        metadata.addListener(
+                (now, deleted) -> deleted.forEach(gone -> context.traffic().forget(gone.topic())));
         // Check every half lag time, so that a follower leaves the ISR after one and a half lag times at the latest, as
         // in Kafka.
-        long shrinkIntervalMs = Math.max(1, context.settings().lagTimeMaxMs() / 2);
+        long shrinkIntervalMs = Math.max(1, settings.lagTimeMaxMs() / 2);
         tasks.add(scheduler.schedule("isr-expiration", this::shrinkIsrs, 0, shrinkIntervalMs));
     }
 
-    /** Must be called when the environment's unreliable peers show another cut. It does not block. */
+    /** Must be called when the context's unreliable peers show another cut. It does not block. */
     public void peersChanged() {
         cutOff.peersChanged();
     }
@@ -205,7 +173,7 @@ public final class ReplicaManager implements AutoCloseable {
 
     private void shrinkIsrs() {
         forEachLed(Partition::maybeShrinkIsr);
-        fetchers.onMetadata(context.metadata().current(), context.settings().interBrokerListener());
+        fetchers.onMetadata(metadata.current(), settings.interBrokerListener());
     }
 
     private void forEachLed(Consumer<Partition> work) {
@@ -248,8 +216,8 @@ public final class ReplicaManager implements AutoCloseable {
     /** Updates the metadata of the cluster; the errors are those of {@link #leaderAndIsr}. */
     public CompletableFuture<UpdateMetadataResponse> updateMetadata(UpdateMetadataRequest request) {
         return ifEpochsAreCurrent(request, () -> {
-            MetadataSnapshot before = context.metadata().current();
-            context.metadata().update(request);
+            MetadataSnapshot before = metadata.current();
+            metadata.update(request);
             StalledWrites stalled = new StalledWrites();
             for (UpdateMetadataPartitionState state : request.partitionStates()) {
                 partitions
@@ -261,7 +229,7 @@ public final class ReplicaManager implements AutoCloseable {
                                 it -> it.onIsrAnnounced(state.leaderEpoch(), state.zkVersion(), state.isr())));
             }
             control.deleteStrays(request);
-            MetadataSnapshot now = context.metadata().current();
+            MetadataSnapshot now = metadata.current();
             if (before.aliveBrokers().stream().anyMatch(broker -> !now.isAlive(broker.id()))) {
                 partitions.leading().forEach(led -> update(stalled, led, this::stopWaitingForDeadFollowers));
             }
@@ -300,7 +268,7 @@ public final class ReplicaManager implements AutoCloseable {
     /** Starts only when the controller has named the partitions: see {@link HighWatermarkCheckpoints}. */
     private void startCheckpointing() {
         if (checkpointing.compareAndSet(false, true)) {
-            long intervalMs = context.settings().checkpointIntervalMs();
+            long intervalMs = settings.checkpointIntervalMs();
             tasks.add(scheduler.schedule("highwatermark-checkpoint", watermarks::write, intervalMs, intervalMs));
         }
     }
@@ -312,12 +280,13 @@ public final class ReplicaManager implements AutoCloseable {
 
     /** As {@link WriteObstacles#describe}. */
     public List<HealthFinding> writeObstacles(Set<Integer> suspected) {
-        return new WriteObstacles(context, partitions, suspected).describe();
+        return new WriteObstacles(context.brokerId(), logs, metadata, context.unreliablePeers(), partitions, suspected)
+                .describe();
     }
 
     /** Returns a warning for each partition whose tombstones or markers have waited long for a copy. */
     public Map<TopicPartition, HealthFinding> heldTombstones() {
-        return context.logs().cleaner().holds().warnings();
+        return logs.cleaner().holds().warnings();
     }
 
     public Appends appends() {

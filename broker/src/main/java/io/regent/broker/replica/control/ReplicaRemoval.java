@@ -1,9 +1,11 @@
 package io.regent.broker.replica.control;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.manager.LogManager;
+import io.regent.broker.replica.DelayedOperations;
 import io.regent.broker.replica.Partition;
-import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
+import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.fetcher.ReplicaFetchers;
 import java.io.File;
 import java.util.HashMap;
@@ -23,7 +25,9 @@ import org.slf4j.LoggerFactory;
  * time, which decides which they are.
  */
 record ReplicaRemoval(
-        PartitionContext context,
+        LogManager logs,
+        DelayedOperations operations,
+        TopicTraffic traffic,
         PartitionRegistry partitions,
         HighWatermarkCheckpoints watermarks,
         ReplicaFetchers fetchers,
@@ -40,7 +44,7 @@ record ReplicaRemoval(
 
     /** Completes requests that wait on a partition that is not led here any more, and notifies listeners. */
     void resigned(TopicPartition topicPartition, OptionalInt leaderEpoch) {
-        context.operations().checkAndCompleteAll(topicPartition);
+        operations.checkAndCompleteAll(topicPartition);
         listeners.resigned(topicPartition, leaderEpoch);
     }
 
@@ -49,10 +53,10 @@ record ReplicaRemoval(
         Map<TopicPartition, Errors> errors = new HashMap<>();
         Map<Optional<String>, List<TopicPartition>> byDir = deleted.stream()
                 .collect(Collectors.groupingBy(
-                        partition -> context.logs().getLog(partition).map(PartitionLog::logDir)));
+                        partition -> logs.getLog(partition).map(PartitionLog::logDir)));
         byDir.forEach((dir, partitionsThere) -> {
             try {
-                context.logs().deleteAsync(partitionsThere);
+                logs.deleteAsync(partitionsThere);
             } catch (RuntimeException e) {
                 LOG.error("Failed to delete the logs of {} in {}", partitionsThere, dir.orElse("no directory"), e);
                 partitionsThere.forEach(partition -> errors.put(partition, Errors.forException(e)));
@@ -71,8 +75,8 @@ record ReplicaRemoval(
         fetchers.remove(List.of(topicPartition));
         forget(topicPartition);
         resigned(topicPartition, OptionalInt.empty());
-        context.traffic().forget(topicPartition.topic());
-        Optional<File> kept = context.logs().setAside(topicPartition);
+        traffic.forget(topicPartition.topic());
+        Optional<File> kept = logs.setAside(topicPartition);
         LOG.warn(
                 "{} belongs to a new topic with id {}. The log of an earlier topic with the same name and id {}"
                         + " was set aside as {}; it can be deleted",

@@ -4,11 +4,12 @@ import com.google.common.collect.Lists;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.cleaner.OtherReplicas;
+import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.replica.CompactionTags;
-import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
+import io.regent.broker.replica.ReplicaSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
+import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,38 +50,40 @@ final class ReplicaSurvey implements OtherReplicas, AutoCloseable {
     private static final short FIRST_WITH_CURRENT_EPOCH = 2;
     private static final short FIRST_WITH_TAGS = 4;
 
-    private final PartitionContext context;
+    private final ReplicaSettings settings;
+    private final MetadataCache metadata;
     private final PartitionRegistry partitions;
     private final BlockingSender sender;
     private volatile boolean closed;
 
     private record Query(PartitionLog log, int leaderEpoch, long wanted) {}
 
-    ReplicaSurvey(PartitionContext context, PartitionRegistry partitions) {
-        this.context = context;
+    ReplicaSurvey(ReplicaSettings settings, MetadataCache metadata, Time time, PartitionRegistry partitions) {
+        this.settings = settings;
+        this.metadata = metadata;
         this.partitions = partitions;
         this.sender = new BlockingSender(
-                "broker-" + context.brokerId() + "-cleaner",
-                context.settings().outgoing(),
+                "broker-" + settings.brokerId() + "-cleaner",
+                settings.outgoing(),
                 TIMEOUT_MS,
-                context.settings().fetchers().sockets(),
-                context.time());
+                settings.fetchers().sockets(),
+                time);
     }
 
     @Override
     public synchronized Map<PartitionLog, Map<Integer, Long>> storedOffsets(Map<PartitionLog, Long> wanted) {
-        MetadataSnapshot metadata = context.metadata().current();
+        MetadataSnapshot now = metadata.current();
         Map<PartitionLog, Map<Integer, Long>> stored = new HashMap<>();
         Map<Node, List<Query>> queries = new HashMap<>();
-        wanted.forEach((log, offset) -> stateOf(log, metadata).ifPresent(state -> {
+        wanted.forEach((log, offset) -> stateOf(log, now).ifPresent(state -> {
             Map<Integer, Long> others = new HashMap<>();
             state.replicas().forEach(replica -> others.put(replica, 0L));
-            others.remove(context.brokerId());
+            others.remove(settings.brokerId());
             stored.put(log, others);
             // A replica outside the ISR may have diverged, so its offsets would prove nothing.
             state.isr().stream()
                     .filter(others::containsKey)
-                    .flatMap(id -> metadata.node(id, context.settings().interBrokerListener()).stream())
+                    .flatMap(id -> now.node(id, settings.interBrokerListener()).stream())
                     .forEach(node -> queries.computeIfAbsent(node, any -> new ArrayList<>())
                             .add(new Query(log, state.leaderEpoch(), offset)));
         }));
@@ -146,7 +150,7 @@ final class ReplicaSurvey implements OtherReplicas, AutoCloseable {
 
         @Override
         public OffsetsForLeaderEpochRequest build(short version) {
-            var data = new OffsetForLeaderEpochRequestData().setReplicaId(context.brokerId());
+            var data = new OffsetForLeaderEpochRequestData().setReplicaId(settings.brokerId());
             for (Query query : queries) {
                 TopicPartition id = query.log().topicPartition();
                 OffsetForLeaderPartition partition = new OffsetForLeaderPartition()

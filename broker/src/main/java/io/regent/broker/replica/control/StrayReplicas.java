@@ -4,7 +4,6 @@ import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.Partition;
-import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.metadata.znode.ClusterIdZnode;
 import java.util.HashMap;
@@ -38,10 +37,10 @@ final class StrayReplicas {
     private final MetadataCache metadata;
     private final PartitionRegistry partitions;
 
-    StrayReplicas(PartitionContext context, PartitionRegistry partitions) {
-        this.brokerId = context.brokerId();
-        this.logs = context.logs();
-        this.metadata = context.metadata();
+    StrayReplicas(int brokerId, LogManager logs, MetadataCache metadata, PartitionRegistry partitions) {
+        this.brokerId = brokerId;
+        this.logs = logs;
+        this.metadata = metadata;
         this.partitions = partitions;
     }
 

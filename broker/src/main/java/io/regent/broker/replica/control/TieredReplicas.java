@@ -1,7 +1,7 @@
 package io.regent.broker.replica.control;
 
 import com.google.common.collect.Sets;
-import io.regent.broker.replica.PartitionContext;
+import io.regent.broker.metadata.MetadataCache;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +9,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.LeaderAndIsrRequestData.LeaderAndIsrPartitionState;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +31,10 @@ final class TieredReplicas {
 
     private static final Logger LOG = LoggerFactory.getLogger("state.change.logger");
 
-    private final PartitionContext context;
+    private final int brokerId;
+    private final Set<TopicPartition> tiered;
+    private final MetadataCache metadata;
+    private final Time time;
 
     /** The last response for each replica whose role was refused. */
     private final Map<TopicPartition, Errors> responses = new HashMap<>();
@@ -38,8 +42,12 @@ final class TieredReplicas {
     private boolean isControllerKafka;
     private long nextRequestMs = Long.MIN_VALUE;
 
-    TieredReplicas(PartitionContext context) {
-        this.context = context;
+    /** @param tiered a live view of the partitions that use tiered storage */
+    TieredReplicas(int brokerId, Set<TopicPartition> tiered, MetadataCache metadata, Time time) {
+        this.brokerId = brokerId;
+        this.tiered = tiered;
+        this.metadata = metadata;
+        this.time = time;
     }
 
     /** Records that the replica has refused this role, and returns the response to the controller. */
@@ -68,8 +76,8 @@ final class TieredReplicas {
     /** Returns whether the broker must ask for its roles now. */
     synchronized boolean poll(boolean isControllerKafkaNow) {
         isControllerKafka = isControllerKafkaNow;
-        long nowMs = context.time().milliseconds();
-        Set<TopicPartition> concerned = Sets.union(context.logs().tiered(), responses.keySet());
+        long nowMs = time.milliseconds();
+        Set<TopicPartition> concerned = Sets.union(tiered, responses.keySet());
         if (nowMs < nextRequestMs || concerned.stream().noneMatch(this::isOutdated)) {
             return false;
         }
@@ -78,18 +86,16 @@ final class TieredReplicas {
     }
 
     private boolean isOutdated(TopicPartition partition) {
-        return context.metadata()
-                .current()
+        return metadata.current()
                 .partition(partition)
-                .filter(state -> state.replicas().contains(context.brokerId()))
-                .filter(state -> !context.logs().tiered().contains(partition)
+                .filter(state -> state.replicas().contains(brokerId))
+                .filter(state -> !tiered.contains(partition)
                         || responses.get(partition) != responseTo(state.leader(), state.isr(), state.replicas()))
                 .isPresent();
     }
 
     private Errors responseTo(int leader, List<Integer> isr, List<Integer> replicas) {
-        int self = context.brokerId();
-        boolean isInTheWay = (leader == self && replicas.size() > 1) || (isr.contains(self) && isr.size() > 1);
+        boolean isInTheWay = (leader == brokerId && replicas.size() > 1) || (isr.contains(brokerId) && isr.size() > 1);
         return isControllerKafka && !isInTheWay ? Errors.NONE : Errors.KAFKA_STORAGE_ERROR;
     }
 }

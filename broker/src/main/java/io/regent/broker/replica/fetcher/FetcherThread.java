@@ -25,6 +25,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.ExponentialBackoff;
+import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,7 +111,8 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     private final LeaderEndpoint leader;
     private final Function<TopicPartition, Optional<Partition>> partitions;
 
-    private final PartitionContext context;
+    private final ReplicaSettings.FetcherSettings settings;
+    private final Time time;
     private final ExponentialBackoff backoff;
     private final FetcherMetrics metrics;
     private final WakeUp wakeUp = new WakeUp();
@@ -138,15 +140,18 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
             PartitionContext context) {
         this.leader = leader;
         this.partitions = partitions;
-        this.context = context;
-        int maxBackoffMs = context.settings().fetchers().backoffMs();
+        this.settings = context.settings().fetchers();
+        this.time = context.time();
+        int maxBackoffMs = settings.backoffMs();
         this.backoff = new ExponentialBackoff(INITIAL_RECONNECT_MS, 2, maxBackoffMs, 0);
-        this.session = new FollowerSession(context.settings().fetchers().maxBytes());
+        this.session = new FollowerSession(settings.maxBytes());
         this.followed = new FollowedPartitions(
                 session,
                 new PartitionReplication(
                         leader, context, new ExponentialBackoff(INITIAL_BACKOFF_MS, 2, maxBackoffMs, 0)),
-                context.throttles());
+                context.throttles(),
+                context.logs(),
+                time);
         this.metrics = context.metrics().ofFetcher(name, leader.node());
 
         this.thread = new Thread(this, name);
@@ -159,8 +164,12 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
             PartitionContext context, PartitionRegistry partitions, SpareSenders spares) {
         return (source, index) -> {
             String name = "ReplicaFetcherThread-" + index + "-" + source.id();
-            LeaderEndpoint leader =
-                    new LeaderEndpoint(source, newSender(context, Integer.toString(index)), spares, context);
+            LeaderEndpoint leader = new LeaderEndpoint(
+                    source,
+                    newSender(context, Integer.toString(index)),
+                    spares,
+                    context.settings(),
+                    context.brokerEpoch());
             FetcherThread fetcher = new FetcherThread(name, leader, partitions::find, context);
             fetcher.thread.start();
             return fetcher;
@@ -200,7 +209,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
     public void assign(Map<TopicPartition, FetchTarget> targets, long assignment) {
         change(true, () -> {
             targets.forEach((partition, target) -> begin(partition, target, assignment));
-            assignedMs = context.time().milliseconds();
+            assignedMs = time.milliseconds();
         });
     }
 
@@ -254,19 +263,19 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
 
     private void fetchOnce() throws IOException, InterruptedException {
         takeChanges();
-        long nowMs = context.time().milliseconds();
+        long nowMs = time.milliseconds();
         followed.prepare(nowMs);
         leader.trim(nowMs);
         if (metrics.isDue(nowMs)) {
             metrics.refresh(followed.lags(), followed.failing(), nowMs);
         }
         if (session.isEmpty()) {
-            wakeUp.await(followed.untilNextReadyMs(context.time().milliseconds()));
+            wakeUp.await(followed.untilNextReadyMs(time.milliseconds()));
             return;
         }
         boolean brief = nowMs - assignedMs < UNSETTLED_MS;
         long waitMs = Math.min(followed.untilNextRetryMs(nowMs), brief ? briefWaitMs(nowMs) : Long.MAX_VALUE);
-        long overdueMs = nowMs + Math.min(waitMs, context.settings().fetchers().waitMaxMs()) + OVERDUE_MS;
+        long overdueMs = nowMs + Math.min(waitMs, settings.waitMaxMs()) + OVERDUE_MS;
         try {
             apply(leader.fetch(session, waitMs, () -> remainingMs(brief, overdueMs)));
         } catch (BlockingSender.AbandonedException e) {
@@ -350,7 +359,7 @@ public final class FetcherThread implements PartitionFetcher, Runnable {
                 return Long.MAX_VALUE;
             }
         }
-        return overdueMs - context.time().milliseconds();
+        return overdueMs - time.milliseconds();
     }
 
     @Override

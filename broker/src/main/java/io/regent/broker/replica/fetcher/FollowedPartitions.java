@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import io.regent.broker.log.DiskSpace;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SpaceLevel;
+import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.ReplicationThrottles;
 import java.util.Comparator;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * The partitions of one fetcher. Each is in the fetch session, or paused (after an error, or before it has begun), or
@@ -70,6 +72,8 @@ final class FollowedPartitions {
     private final FollowerSession session;
     private final PartitionReplication replication;
     private final ReplicationThrottles throttles;
+    private final LogManager logs;
+    private final Time time;
     private final Map<TopicPartition, Followed> all = new HashMap<>();
     private final NavigableSet<Followed> paused = new TreeSet<>(
             Comparator.<Followed>comparingLong(each -> each.dueMs).thenComparingLong(each -> each.number));
@@ -96,10 +100,17 @@ final class FollowedPartitions {
     private long added;
     private long logStartsDueMs;
 
-    FollowedPartitions(FollowerSession session, PartitionReplication replication, ReplicationThrottles throttles) {
+    FollowedPartitions(
+            FollowerSession session,
+            PartitionReplication replication,
+            ReplicationThrottles throttles,
+            LogManager logs,
+            Time time) {
         this.session = session;
         this.replication = replication;
         this.throttles = throttles;
+        this.logs = logs;
+        this.time = time;
     }
 
     /** Follows the replica from the end of its log, unless it is followed in that leader epoch already. */
@@ -164,13 +175,13 @@ final class FollowedPartitions {
         Map<Partition, FetchState> states = new HashMap<>();
         portion.forEach(each -> states.put(each.replica, each.state));
         LeaderEndpoint.Offsets leaderStarts = replication.leaderStarts(states);
-        long deadlineMs = replication.context().time().milliseconds() + MAX_BEGINNING_MS;
+        long deadlineMs = time.milliseconds() + MAX_BEGINNING_MS;
         for (Followed next : portion) {
             returning.remove(next);
             if (isStillHere(next)) {
                 advance(next, replication.begin(next.replica, next.state, leaderStarts));
             }
-            if (replication.context().time().milliseconds() > deadlineMs) {
+            if (time.milliseconds() > deadlineMs) {
                 return;
             }
         }
@@ -244,7 +255,7 @@ final class FollowedPartitions {
             boolean unsaved = savedStart < log.get().logStartOffset();
             include(saving, followed, unsaved);
             if (unsaved) {
-                var unused = replication.context().logs().saveLogStart(log.get());
+                var unused = logs.saveLogStart(log.get());
             }
             boolean isShort = reportedShort.computeIfAbsent(log.get().space(), disk -> disk.is(SpaceLevel.SHORT));
             session.want(followed.replica.topicPartition(), followed.state.position(savedStart, isShort));

@@ -3,12 +3,12 @@ package io.regent.broker.replica.fetcher;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.ResponseBuffer;
 import io.regent.broker.client.SpareSenders;
-import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.ReplicaSettings;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -40,7 +40,8 @@ final class LeaderEndpoint implements AutoCloseable {
 
     private final Node node;
     private final SpareSenders spares;
-    private final PartitionContext context;
+    private final ReplicaSettings settings;
+    private final LongSupplier brokerEpoch;
     private final ResponseBuffer fetched = ResponseBuffer.direct();
 
     /** Volatile for {@link #wakeup}. */
@@ -48,11 +49,13 @@ final class LeaderEndpoint implements AutoCloseable {
 
     private volatile boolean abandoned;
 
-    LeaderEndpoint(Node node, BlockingSender sender, SpareSenders spares, PartitionContext context) {
+    LeaderEndpoint(
+            Node node, BlockingSender sender, SpareSenders spares, ReplicaSettings settings, LongSupplier brokerEpoch) {
         this.spares = spares;
         this.node = node;
         this.sender = sender;
-        this.context = context;
+        this.settings = settings;
+        this.brokerEpoch = brokerEpoch;
     }
 
     Node node() {
@@ -107,17 +110,15 @@ final class LeaderEndpoint implements AutoCloseable {
 
         @Override
         public FetchRequest build(short version) {
-            ReplicaSettings.FetcherSettings settings = context.settings().fetchers();
+            ReplicaSettings.FetcherSettings limits = settings.fetchers();
             FetchRequestData data = session.nextRequest(version)
-                    .setMaxWaitMs((int) Math.min(waitMs, settings.waitMaxMs()))
-                    .setMinBytes(settings.minBytes())
-                    .setMaxBytes(settings.responseMaxBytes());
+                    .setMaxWaitMs((int) Math.min(waitMs, limits.waitMaxMs()))
+                    .setMinBytes(limits.minBytes())
+                    .setMaxBytes(limits.responseMaxBytes());
             if (version < FIRST_VERSION_WITH_EPOCH) {
-                data.setReplicaId(context.brokerId());
+                data.setReplicaId(settings.brokerId());
             } else {
-                data.replicaState()
-                        .setReplicaId(context.brokerId())
-                        .setReplicaEpoch(context.brokerEpoch().getAsLong());
+                data.replicaState().setReplicaId(settings.brokerId()).setReplicaEpoch(brokerEpoch.getAsLong());
             }
             return new FetchRequest(data, version);
         }
@@ -175,7 +176,7 @@ final class LeaderEndpoint implements AutoCloseable {
                         .setCurrentLeaderEpoch(epoch)
                         .setTimestamp(timestamp)));
         ListOffsetsRequest.Builder request = ListOffsetsRequest.Builder.forReplica(
-                        ApiKeys.LIST_OFFSETS.latestVersion(), context.brokerId())
+                        ApiKeys.LIST_OFFSETS.latestVersion(), settings.brokerId())
                 .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(queries));
         ListOffsetsResponse response = (ListOffsetsResponse) connected()
                 .send(node, request, () -> abandoned ? 0 : Long.MAX_VALUE)

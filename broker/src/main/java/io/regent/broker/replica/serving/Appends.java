@@ -1,11 +1,11 @@
 package io.regent.broker.replica.serving;
 
 import io.regent.broker.log.batch.AppendFailure;
+import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.AcksAllCompletion;
 import io.regent.broker.replica.CommitWaits;
 import io.regent.broker.replica.DelayedOperations;
 import io.regent.broker.replica.Partition;
-import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.TopicTraffic;
 import java.util.ArrayList;
@@ -27,6 +27,7 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.ProduceResponse.PartitionResponse;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;
 import org.apache.kafka.storage.internals.log.RecordValidationException;
@@ -59,13 +60,17 @@ public final class Appends {
     private final TopicTraffic traffic;
     private final RefusedBatches refusedBatches;
 
-    public Appends(PartitionRegistry partitions, PartitionContext context) {
+    public Appends(
+            PartitionRegistry partitions,
+            DelayedOperations operations,
+            TopicTraffic traffic,
+            MetadataCache metadata,
+            Time time) {
         this.partitions = partitions;
-        this.operations = context.operations();
-        this.traffic = context.traffic();
-        this.refusedBatches =
-                new RefusedBatches(context.time(), context.metadata().current());
-        context.metadata().addListener(refusedBatches::forgetDeleted);
+        this.operations = operations;
+        this.traffic = traffic;
+        this.refusedBatches = new RefusedBatches(time, metadata.current());
+        metadata.addListener(refusedBatches::forgetDeleted);
     }
 
     /**

@@ -1,12 +1,14 @@
 package io.regent.broker.replica.serving;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.CompactionTags;
 import io.regent.broker.replica.IdleSpell;
 import io.regent.broker.replica.Partition;
-import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionReader;
 import io.regent.broker.replica.PartitionRegistry;
+import io.regent.broker.replica.ReplicationThrottles;
+import io.regent.broker.replica.TopicTraffic;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.TopicIdPartition;
@@ -25,7 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads one partition of a Fetch. Any thread may call it; it never waits for data. */
-record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred, PartitionContext context) {
+record FetchReader(
+        PartitionRegistry partitions,
+        PreferredReadReplica preferred,
+        int brokerId,
+        MetadataCache metadata,
+        ReplicationThrottles throttles,
+        TopicTraffic traffic) {
 
     private static final Logger LOG = LoggerFactory.getLogger(FetchReader.class);
 
@@ -67,8 +75,7 @@ record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred,
                         new PartitionReader(partition).offsets(wanted.currentLeaderEpoch, false),
                         elsewhere.getAsInt());
             }
-            boolean heldBack =
-                    params.isFromFollower() && context.throttles().holdsBackServing(partition, params.replicaId);
+            boolean heldBack = params.isFromFollower() && throttles.holdsBackServing(partition, params.replicaId);
             PartitionReader.Limits allowed = heldBack ? PartitionReader.Limits.NO_RECORDS : limits;
             LogReadInfo info = idle == null
                     ? new PartitionReader(partition).read(params, wanted, allowed)
@@ -93,7 +100,7 @@ record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred,
             Errors error = Errors.forException(e);
             boolean cannotServe = error == Errors.NOT_LEADER_OR_FOLLOWER || error == Errors.KAFKA_STORAGE_ERROR;
             OptionalInt leader = cannotServe && isConsuming(params, wanted)
-                    ? preferred.leaderToReturnTo(id.topicPartition(), params, context.brokerId())
+                    ? preferred.leaderToReturnTo(id.topicPartition(), params, brokerId)
                     : OptionalInt.empty();
             if (leader.isPresent()) {
                 return returned(id, leader.getAsInt());
@@ -102,7 +109,7 @@ record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred,
             return failed(id, unknown ? Errors.NOT_LEADER_OR_FOLLOWER : error);
         } catch (RuntimeException e) {
             LOG.error("Failed to read {} at offset {}", id, wanted.fetchOffset, e);
-            context.traffic().fetchFailed(id.topic());
+            traffic.fetchFailed(id.topic());
             return failed(id, Errors.forException(e));
         }
     }
@@ -131,7 +138,8 @@ record FetchReader(PartitionRegistry partitions, PreferredReadReplica preferred,
         return partition.read(() -> {
             PartitionLog log =
                     new PartitionReader(partition).logFor(wanted.currentLeaderEpoch, params.fetchOnlyLeader());
-            long awaited = new StaleWatermarks(context).awaitedOffset(partition, log, wanted.fetchOffset, nowMs);
+            long awaited =
+                    new StaleWatermarks(brokerId, metadata).awaitedOffset(partition, log, wanted.fetchOffset, nowMs);
             long highWatermark = log.highWatermark();
             if (highWatermark >= awaited) {
                 return Optional.empty();

@@ -130,9 +130,9 @@ public final class FetchSet {
     private long sweptMs;
     private boolean closed;
 
-    FetchSet(Fetches fetches) {
+    FetchSet(Fetches fetches, PartitionContext context) {
         this.fetches = fetches;
-        this.context = fetches.context;
+        this.context = context;
     }
 
     public int size() {
@@ -380,7 +380,8 @@ public final class FetchSet {
     public FetchWait await(FetchParams params, Executor executor, Consumer<FetchWait> respond) {
         discard();
         LongFunction<FetchWait> begin = timeoutMs -> {
-            FetchWait begun = new FetchWait(params, timeoutMs, context, subscriptions, executor, respond);
+            FetchWait begun = new FetchWait(
+                    params, timeoutMs, fetches.watchers(), context.throttles(), subscriptions, executor, respond);
             begun.begin();
             return begun;
         };

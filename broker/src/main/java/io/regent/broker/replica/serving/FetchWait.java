@@ -1,7 +1,8 @@
 package io.regent.broker.replica.serving;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.regent.broker.replica.PartitionContext;
+import io.regent.broker.replica.FetchWatchers;
+import io.regent.broker.replica.ReplicationThrottles;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -20,7 +21,8 @@ public final class FetchWait extends TimerTask {
     private static final Logger LOG = LoggerFactory.getLogger(FetchWait.class);
 
     private final FetchParams params;
-    private final PartitionContext context;
+    private final FetchWatchers watchers;
+    private final ReplicationThrottles throttles;
     private final int partitions;
     private final Executor executor;
     private final Consumer<FetchWait> respond;
@@ -40,13 +42,15 @@ public final class FetchWait extends TimerTask {
     FetchWait(
             FetchParams params,
             long timeoutMs,
-            PartitionContext context,
+            FetchWatchers watchers,
+            ReplicationThrottles throttles,
             int partitions,
             Executor executor,
             Consumer<FetchWait> respond) {
         super(timeoutMs);
         this.params = params;
-        this.context = context;
+        this.watchers = watchers;
+        this.throttles = throttles;
         this.partitions = partitions;
         this.executor = executor;
         this.respond = respond;
@@ -54,7 +58,7 @@ public final class FetchWait extends TimerTask {
 
     /** Registers the wait. Call it once, before passing the wait to another thread. */
     synchronized void begin() {
-        context.operations().fetch().waitBegan(this, partitions);
+        watchers.waitBegan(this, partitions);
     }
 
     /** Records how many bytes a partition has available, and ends the wait once the total reaches fetch.min.bytes. */
@@ -62,7 +66,7 @@ public final class FetchWait extends TimerTask {
         if (ended) {
             return;
         }
-        OptionalInt available = view.availableBytes(params, wanted, context.throttles());
+        OptionalInt available = view.availableBytes(params, wanted, throttles);
         if (available.isEmpty() || isEnoughWith(slot, available.getAsInt())) {
             end();
         }
@@ -91,7 +95,7 @@ public final class FetchWait extends TimerTask {
             }
             ended = true;
         }
-        context.operations().fetch().waitEnded(this, partitions);
+        watchers.waitEnded(this, partitions);
         try {
             executor.execute(() -> respond.accept(this));
         } catch (RejectedExecutionException e) {

@@ -14,7 +14,7 @@ import org.apache.kafka.storage.internals.log.FetchParams;
 /** What the fetches of one broker share. Any thread may call it. */
 public final class Fetches {
 
-    final PartitionContext context;
+    private final PartitionContext context;
     final FetchReader reader;
     private final AtomicLong metadataUpdates = new AtomicLong();
     private final AtomicLong topicUpdates = new AtomicLong();
@@ -23,7 +23,8 @@ public final class Fetches {
 
     public Fetches(PartitionRegistry partitions, PreferredReadReplica preferred, PartitionContext context) {
         this.context = context;
-        this.reader = new FetchReader(partitions, preferred, context);
+        this.reader = new FetchReader(
+                partitions, preferred, context.brokerId(), context.metadata(), context.throttles(), context.traffic());
         this.awaitedFollowers = new AwaitedFollowers(partitions, context.time());
         context.metadata().addListener(this::onMetadata);
     }
@@ -43,7 +44,7 @@ public final class Fetches {
 
     /** A set without partitions. It must be closed. */
     public FetchSet newSet() {
-        return new FetchSet(this);
+        return new FetchSet(this, context);
     }
 
     public FetchWatchers watchers() {

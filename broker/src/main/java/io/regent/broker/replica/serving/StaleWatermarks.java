@@ -1,16 +1,16 @@
 package io.regent.broker.replica.serving;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.LeaderState;
 import io.regent.broker.replica.Partition;
-import io.regent.broker.replica.PartitionContext;
 import java.util.Optional;
 
 /**
  * Keeps a consumer from a replica that knows less than the consumer has already seen. A follower learns the high
  * watermark one fetch after its leader, so that of a new leader is at first below its predecessor's.
  */
-record StaleWatermarks(PartitionContext context) {
+record StaleWatermarks(int brokerId, MetadataCache metadata) {
     /** If a new leader's followers take longer, they have failed, and old records must be readable without them. */
     private static final long MAX_TAKEOVER_MS = 5_000;
 
@@ -44,10 +44,9 @@ record StaleWatermarks(PartitionContext context) {
     }
 
     private boolean isOutsideIsr(Partition partition) {
-        return context.metadata()
-                .current()
+        return metadata.current()
                 .partition(partition.topicPartition())
-                .filter(announced -> !announced.isr().contains(context.brokerId()))
+                .filter(announced -> !announced.isr().contains(brokerId))
                 .isPresent();
     }
 }

@@ -125,28 +125,11 @@ public final class TestBroker implements AutoCloseable {
                         1, 1 << 20, 10 << 20, 1, fetchWaitMs, 200, 70_000, SocketSettings.DEFAULT),
                 new ReplicationThrottle.Window(11, 1),
                 new ReplicaSettings.MoveSettings(1, new ReplicationThrottle.Window(11, 1)));
-        replicas = new ReplicaManager(
-                settings,
-                new ReplicaManager.Environment(
-                        clock,
-                        logs,
-                        metadata,
-                        controller,
-                        brokerEpoch::get,
-                        (partition, leaderEpoch, isr) -> fence.allowsWrites(partition, leaderEpoch, isr),
-                        () -> unreliablePeers,
-                        scheduler,
-                        new Metrics(clock),
-                        traffic,
-                        Optional.empty()),
-                new ControllerEpochGuard(
-                        () -> CONTROLLER_EPOCH,
-                        () -> CompletableFuture.completedFuture(CONTROLLER_EPOCH),
-                        Runnable::run));
         context = new PartitionContext(
                 settings,
                 new MonotonicTime(clock),
                 logs,
+                logs.stalls(),
                 metadata,
                 controller,
                 brokerEpoch::get,
@@ -156,6 +139,14 @@ public final class TestBroker implements AutoCloseable {
                 new ReplicaMetrics(scheduler),
                 traffic,
                 new ReplicationThrottles(settings, new Metrics(clock), clock));
+        replicas = new ReplicaManager(
+                context,
+                scheduler,
+                Optional.empty(),
+                new ControllerEpochGuard(
+                        () -> CONTROLLER_EPOCH,
+                        () -> CompletableFuture.completedFuture(CONTROLLER_EPOCH),
+                        Runnable::run));
         logs.startup(this::configOf, replicas.logDirFailureListener());
         replicas.startup();
     }
@@ -253,7 +244,6 @@ public final class TestBroker implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
-        context.operations().close();
         replicas.close();
         logs.close();
         traffic.close();

@@ -56,7 +56,8 @@ class FetcherThreadTest {
                     server.node(),
                     new BlockingSender("test", TestBroker.OUTGOING, 10_000, Time.SYSTEM),
                     FetcherThread.spares(follower.context, follower.replicas.partitions()),
-                    follower.context);
+                    follower.context.settings(),
+                    follower.context.brokerEpoch());
             FetcherThread fetcher =
                     new FetcherThread("test", endpoint, asked -> find(partition, asked, lookups), follower.context);
             Thread thread = Thread.ofPlatform().start(fetcher);

@@ -83,7 +83,8 @@ class PartitionReplicationTest {
                 node,
                 new BlockingSender("test", TestBroker.OUTGOING, 10_000, Time.SYSTEM),
                 FetcherThread.spares(follower.context, follower.replicas.partitions()),
-                follower.context);
+                follower.context.settings(),
+                follower.context.brokerEpoch());
         replication = new PartitionReplication(endpoint, follower.context, new ExponentialBackoff(10, 2, 1_000, 0));
         beginning = begin(EPOCH, 1);
     }
@@ -246,7 +247,8 @@ class PartitionReplicationTest {
     @Test
     void aLogStartIsReportedOnceItIsOnDiskWhateverMovedIt() {
         FollowerSession session = new FollowerSession(1_000);
-        FollowedPartitions followed = new FollowedPartitions(session, replication, follower.context.throttles());
+        FollowedPartitions followed = new FollowedPartitions(
+                session, replication, follower.context.throttles(), follower.context.logs(), follower.context.time());
         followed.add(partition, new FetchTarget(Optional.empty(), 1, EPOCH, partition.topicId(), true), 1);
         followed.prepare(0);
 
@@ -323,7 +325,8 @@ class PartitionReplicationTest {
         server.beforeListOffsets = queries::incrementAndGet;
         server.listOffsetsError = Optional.of(Errors.TOPIC_AUTHORIZATION_FAILED);
         FollowerSession session = new FollowerSession(1_000);
-        FollowedPartitions followed = new FollowedPartitions(session, replication, follower.context.throttles());
+        FollowedPartitions followed = new FollowedPartitions(
+                session, replication, follower.context.throttles(), follower.context.logs(), follower.context.time());
         for (int index = 1; index <= FollowedPartitions.MAX_BEGINNING + 1; index++) {
             TopicPartition other = new TopicPartition(PARTITION.topic(), index);
             follower.leaderAndIsr(state(1, EPOCH, 50, List.of(1)).setPartitionIndex(index));

@@ -1,4 +1,4 @@
-package io.regent.broker.lifecycle;
+package io.regent.broker.assembly;
 
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.metadata.Endpoint;
@@ -35,4 +35,4 @@ public record RunningNode(
         Supplier<Optional<String>> syncObstacle,
         Consumer<BrokerState> state,
         Runnable controlledShutdown,
-        FaultInjection faultInjection) {}
+        SimulatedFaults faultInjection) {}

@@ -2,8 +2,8 @@ package io.regent.broker.coordination;
 
 import static org.apache.kafka.common.internals.Topic.GROUP_METADATA_TOPIC_NAME;
 
-import io.regent.broker.group.GroupContext;
 import io.regent.broker.group.convert.TopicSnapshot;
+import io.regent.broker.group.port.GroupContext;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;

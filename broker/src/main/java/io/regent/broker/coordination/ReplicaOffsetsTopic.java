@@ -1,6 +1,6 @@
 package io.regent.broker.coordination;
 
-import io.regent.broker.group.OffsetsTopic;
+import io.regent.broker.group.port.OffsetsTopic;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionListener;

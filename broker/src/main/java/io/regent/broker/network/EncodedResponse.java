@@ -1,7 +1,7 @@
 package io.regent.broker.network;
 
 import com.google.common.base.Throwables;
-import io.regent.broker.group.Kafka4Response;
+import io.regent.broker.group.message.Kafka4Response;
 import io.regent.broker.log.LogSlice;
 import io.regent.broker.network.login.SecuritySettings;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.regent.broker.network;
 
-import io.regent.broker.group.Kafka4Request;
+import io.regent.broker.group.message.Kafka4Request;
 import io.regent.broker.network.decode.RequestSanityCheck;
 import io.regent.broker.network.login.SecuritySettings;
 import io.regent.broker.protocol.Kafka4Api;

@@ -1,9 +1,9 @@
 package io.regent.broker.replica;
 
 import com.google.common.collect.Sets;
-import io.regent.broker.log.DiskFullException;
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SpaceLevel;
+import io.regent.broker.log.disk.DiskFullException;
+import io.regent.broker.log.disk.SpaceLevel;
 import io.regent.broker.replica.IsrPolicy.LeaderView;
 import io.regent.common.Invariant;
 import io.regent.controller.status.UnreliablePeers;

@@ -1,6 +1,6 @@
 package io.regent.broker.replica;
 
-import io.regent.broker.log.SpaceLevel;
+import io.regent.broker.log.disk.SpaceLevel;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.PartitionMetadata;

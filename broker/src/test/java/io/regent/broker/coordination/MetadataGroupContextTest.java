@@ -3,8 +3,8 @@ package io.regent.broker.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
-import io.regent.broker.group.GroupContext;
 import io.regent.broker.group.convert.TopicSnapshot;
+import io.regent.broker.group.port.GroupContext;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.metadata.TopicId;

@@ -3,7 +3,7 @@ package io.regent.container;
 import com.google.common.primitives.Ints;
 import io.regent.admin.common.CommandFailure;
 import io.regent.broker.RegentConfigs;
-import io.regent.broker.log.LogDirNames;
+import io.regent.broker.log.files.LogDirNames;
 import io.regent.common.Printable;
 import java.io.IOException;
 import java.net.InetAddress;

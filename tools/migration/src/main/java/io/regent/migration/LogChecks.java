@@ -4,7 +4,7 @@ import io.regent.admin.disk.DurableFiles;
 import io.regent.admin.disk.LogFiles;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.ProgressLine;
-import io.regent.broker.log.LogDirNames;
+import io.regent.broker.log.files.LogDirNames;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,8 +2,8 @@ package io.regent.broker.api.config;
 
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.config.ConfigStore;
-import io.regent.broker.group.Kafka4Request;
-import io.regent.broker.group.Kafka4Response;
+import io.regent.broker.group.message.Kafka4Request;
+import io.regent.broker.group.message.Kafka4Response;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.Request;

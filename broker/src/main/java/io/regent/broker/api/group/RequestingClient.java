@@ -1,7 +1,7 @@
 package io.regent.broker.api.group;
 
 import io.regent.broker.api.topic.StreamsTopicCreation;
-import io.regent.broker.group.GroupClient;
+import io.regent.broker.group.port.GroupClient;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import java.util.Collection;

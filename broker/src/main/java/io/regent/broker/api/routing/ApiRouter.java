@@ -1,6 +1,6 @@
 package io.regent.broker.api.routing;
 
-import io.regent.broker.group.FeatureGate;
+import io.regent.broker.group.port.FeatureGate;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.plugin.PluginFailure;

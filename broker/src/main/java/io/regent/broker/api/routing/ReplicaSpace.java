@@ -1,7 +1,7 @@
 package io.regent.broker.api.routing;
 
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SpaceLevel;
+import io.regent.broker.log.disk.SpaceLevel;
 import java.util.Collection;
 import java.util.Set;
 import java.util.function.Predicate;

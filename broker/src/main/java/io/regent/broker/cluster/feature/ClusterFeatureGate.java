@@ -2,7 +2,7 @@ package io.regent.broker.cluster.feature;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.client.ControllerChannel;
-import io.regent.broker.group.FeatureGate;
+import io.regent.broker.group.port.FeatureGate;
 import io.regent.common.Printable;
 import io.regent.metadata.Feature;
 import io.regent.metadata.FinalizedFeatures;

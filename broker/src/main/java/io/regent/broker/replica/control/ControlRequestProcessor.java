@@ -1,8 +1,8 @@
 package io.regent.broker.replica.control;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.regent.broker.log.DiskFullException;
-import io.regent.broker.log.FileShortage;
+import io.regent.broker.log.disk.DiskFullException;
+import io.regent.broker.log.disk.FileShortage;
 import io.regent.broker.log.manager.TieredLogException;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;

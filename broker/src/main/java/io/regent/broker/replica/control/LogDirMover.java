@@ -1,8 +1,8 @@
 package io.regent.broker.replica.control;
 
-import io.regent.broker.log.DiskFullException;
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SpaceLevel;
+import io.regent.broker.log.disk.DiskFullException;
+import io.regent.broker.log.disk.SpaceLevel;
 import io.regent.broker.log.manager.FutureLog;
 import io.regent.broker.log.manager.LogMoves;
 import io.regent.broker.replica.Partition;

@@ -2,9 +2,9 @@ package io.regent.broker.replica.fetcher;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import io.regent.broker.log.DiskSpace;
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SpaceLevel;
+import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.disk.SpaceLevel;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.ReplicationThrottles;

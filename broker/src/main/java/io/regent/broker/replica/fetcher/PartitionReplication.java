@@ -1,9 +1,9 @@
 package io.regent.broker.replica.fetcher;
 
 import com.google.common.collect.Iterables;
-import io.regent.broker.log.DiskFullException;
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SpaceLevel;
+import io.regent.broker.log.disk.DiskFullException;
+import io.regent.broker.log.disk.SpaceLevel;
 import io.regent.broker.replica.CompactionTags;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;

@@ -9,7 +9,7 @@ import io.regent.broker.api.routing.ApiRouter;
 import io.regent.broker.config.KeysWithoutEffect;
 import io.regent.broker.coordination.MetadataGroupContext;
 import io.regent.broker.group.LocalGroupCoordinator;
-import io.regent.broker.group.OffsetsTopic;
+import io.regent.broker.group.port.OffsetsTopic;
 import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metadata.MetadataCache;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.PausingSegment;
-import io.regent.broker.log.StalledWriter;
+import io.regent.broker.log.disk.StalledWriter;
 import io.regent.broker.log.manager.DiskStalls;
 import io.regent.controller.status.UnreliablePeers;
 import java.nio.file.Path;

@@ -2,6 +2,8 @@ package io.regent.broker.group;
 
 import io.regent.broker.budget.Creator;
 import io.regent.broker.budget.StateBudget;
+import io.regent.broker.group.records.ClassicHeap;
+import io.regent.broker.group.records.RecordHeap;
 import io.regent.common.Blocking;
 import io.regent.kafka4.common.message.JoinGroupRequestData;
 import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;

@@ -4,6 +4,8 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.regent.broker.group.convert.TopicSnapshot;
+import io.regent.broker.group.records.OffsetTopicIds;
+import io.regent.broker.group.topics.Incarnation;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard.DeletedTopic;

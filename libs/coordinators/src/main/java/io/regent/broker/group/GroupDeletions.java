@@ -1,6 +1,7 @@
 package io.regent.broker.group;
 
 import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.records.GroupRecords;
 import io.regent.kafka4.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import io.regent.kafka4.common.message.OffsetDeleteRequestData;
 import io.regent.kafka4.common.message.OffsetDeleteResponseData;

@@ -1,5 +1,10 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.message.DescribedGroups;
+import io.regent.broker.group.message.Kafka4Error;
+import io.regent.broker.group.message.Kafka4Request;
+import io.regent.broker.group.message.Kafka4Response;
+import io.regent.broker.group.port.GroupClient;
 import io.regent.kafka4.common.protocol.Errors;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
 import java.util.List;
@@ -42,7 +47,8 @@ public record GroupDescriptions(GroupRequests groups, GroupClient client) {
     private <G> CompletableFuture<G> describe(String groupId, DescribedGroups<G> kind) {
         return groups.partitionOfNamed(groupId)
                 .thenCompose(partition -> partition.change(
-                        groupId, shard -> new CoordinatorResult<>(List.of(), kind.read(shard, groupId))))
+                        groupId,
+                        shard -> new CoordinatorResult<>(List.of(), kind.read(shard, groupId, GroupPartition.LATEST))))
                 .thenApply(group -> {
                     Set<String> topics = kind.topics(group).collect(Collectors.toSet());
                     return topics.stream().allMatch(client.mayDescribe(ResourceType.TOPIC, topics))

@@ -2,6 +2,8 @@ package io.regent.broker.group;
 
 import com.google.common.collect.Iterables;
 import io.regent.broker.budget.StateBudget;
+import io.regent.broker.group.records.GroupRecords;
+import io.regent.broker.group.records.RecordHeap;
 import io.regent.broker.group.settings.GroupKeys;
 import io.regent.kafka4.common.errors.ApiException;
 import io.regent.kafka4.common.errors.CoordinatorLoadInProgressException;

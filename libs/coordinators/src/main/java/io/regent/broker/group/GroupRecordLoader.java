@@ -1,6 +1,8 @@
 package io.regent.broker.group;
 
 import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.records.GroupRecords;
+import io.regent.broker.group.records.OffsetTopicIds;
 import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.standby.CompactedLog;

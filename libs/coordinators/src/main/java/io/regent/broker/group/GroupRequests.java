@@ -4,6 +4,7 @@ import io.regent.broker.group.convert.ClassicMessages;
 import io.regent.broker.group.convert.GroupErrors;
 import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.group.convert.TopicSnapshot;
+import io.regent.broker.group.port.GroupContext;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorResult;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;

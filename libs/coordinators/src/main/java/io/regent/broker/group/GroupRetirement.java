@@ -1,5 +1,6 @@
 package io.regent.broker.group;
 
+import io.regent.broker.group.port.OffsetsTopic;
 import io.regent.metadata.Feature;
 import io.regent.metadata.RetirementReport;
 import java.util.Collection;

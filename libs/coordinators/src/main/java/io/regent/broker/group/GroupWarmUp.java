@@ -4,6 +4,7 @@ import io.regent.broker.group.convert.ClassicMessages;
 import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.group.convert.TopicSnapshot;
 import io.regent.broker.group.metrics.ShardMetrics;
+import io.regent.broker.group.records.GroupRecords;
 import io.regent.kafka4.common.utils.internals.LogContext;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorExecutorImpl;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;

@@ -2,6 +2,9 @@ package io.regent.broker.group;
 
 import io.regent.broker.group.convert.GroupErrors;
 import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.events.GroupEvents;
+import io.regent.broker.group.records.GroupLog;
+import io.regent.broker.group.records.GroupRecords;
 import io.regent.broker.log.PartitionLog;
 import io.regent.common.AttemptLimit;
 import io.regent.common.Printable;

@@ -1,6 +1,12 @@
 package io.regent.broker.group;
 
 import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.message.HeartbeatChecks;
+import io.regent.broker.group.message.Kafka4Error;
+import io.regent.broker.group.message.Kafka4Request;
+import io.regent.broker.group.message.Kafka4Response;
+import io.regent.broker.group.port.FeatureGate;
+import io.regent.broker.group.port.GroupClient;
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.common.Printable;
 import io.regent.kafka4.common.errors.ApiException;

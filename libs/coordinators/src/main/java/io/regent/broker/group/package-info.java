@@ -3,9 +3,19 @@
  * the logs of {@code __consumer_offsets}. Only this package and those below it use Kafka 4's relocated classes.
  *
  * <p>Begin with {@code LocalGroupCoordinator}, which has a {@code GroupPartition} for each partition that this broker
- * leads. Requests arrive through {@code GroupRequests}, {@code ModernGroupHeartbeats} and {@code GroupDescriptions},
- * and {@code GroupWriter} decides when their changes take effect. The broker implements {@code OffsetsTopic},
- * {@code GroupContext}, {@code GroupClient} and {@code FeatureGate}. Commands and the live page read groups with
- * {@code CoordinatorClient}.
+ * leads. Only a partition's events may change its state, so the classes that hold or reach that state share this
+ * package:
+ *
+ * <ul>
+ *   <li>Requests: {@code GroupRequests}, {@code ModernGroupHeartbeats}, {@code GroupDescriptions},
+ *       {@code StaticMembers}.
+ *   <li>Loading: {@code GroupRecordLoader}, {@code StoredModernGroups}, {@code GroupWarmUp}.
+ *   <li>When changes take effect: {@code GroupWriter}, {@code UnreplicatedWrites}, {@code OpenTransactions},
+ *       {@code OffsetWriters}.
+ *   <li>Deletion: {@code GroupDeletions}, {@code DeletedTopicOffsets}.
+ *   <li>Heap budgets: {@code GroupMemory}, {@code ClassicMemory}, {@code GroupCounter}.
+ *   <li>Time: {@code GroupTimers}, {@code GroupTime}, {@code FutureAssignments}.
+ *   <li>Disabled features: {@code GroupRetirement}, {@code OrphanedGroups}, {@code GroupConversion}.
+ * </ul>
  */
 package io.regent.broker.group;

@@ -5,6 +5,7 @@ import static io.regent.broker.group.SteppedGroups.now;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.group.convert.GroupErrors;
+import io.regent.broker.group.topics.Incarnation;
 import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.regent.broker.group;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import io.regent.broker.group.convert.TopicSnapshot;
+import io.regent.broker.group.port.GroupContext;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.StoredTopic;
 import java.util.ArrayList;

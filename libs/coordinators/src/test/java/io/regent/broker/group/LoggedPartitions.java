@@ -1,6 +1,7 @@
 package io.regent.broker.group;
 
 import io.regent.broker.budget.StateBudget;
+import io.regent.broker.group.port.OffsetsTopic;
 import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.log.PartitionLog;

@@ -12,6 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import com.google.common.collect.Lists;
 import io.regent.broker.group.convert.GroupErrors;
 import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.message.Kafka4Error;
 import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.log.LogScan;
 import io.regent.broker.protocol.Kafka4Api;

@@ -4,6 +4,8 @@ import static io.regent.broker.group.SteppedGroups.now;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.group.convert.Relocated;
+import io.regent.broker.group.records.GroupRecords;
+import io.regent.broker.group.records.OffsetTopicIds;
 import io.regent.broker.standby.StandbyFixture;
 import io.regent.broker.standby.StandbyLogs;
 import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;

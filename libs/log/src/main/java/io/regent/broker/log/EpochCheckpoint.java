@@ -1,6 +1,7 @@
 package io.regent.broker.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.regent.broker.log.disk.DiskTask;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import org.apache.kafka.storage.internals.log.EpochEntry;
  * recovery point, where recovery trusts only the records.
  *
  * <p>A list that only adds epochs to the file therefore waits for the log's next flush. Any other change is written in
- * the background, where writes take turns in {@link PacedWrites}. A list that the file already has is not written
+ * the background, where writes take turns in {@code PacedWrites}. A list that the file already has is not written
  * again, which is the usual case when a log is loaded.
  *
  * <p>Any thread may call it; it never writes an older list over a newer one.
@@ -202,7 +203,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
      * Renames the directory while no write is in progress. Later writes go to the new directory, even after
      * {@link #abandon}.
      */
-    void move(LogEnvironment.DiskTask rename, File newDir) throws IOException {
+    void move(DiskTask rename, File newDir) throws IOException {
         synchronized (writing) {
             rename.run();
             dir = newDir;

@@ -1,5 +1,7 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.files.LogListing;
+import io.regent.broker.log.files.RollNote;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

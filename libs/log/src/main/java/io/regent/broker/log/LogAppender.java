@@ -7,6 +7,8 @@ import io.regent.broker.log.batch.FetchedRecordsSplitter;
 import io.regent.broker.log.batch.IndexRoom;
 import io.regent.broker.log.batch.UnreadableRecords;
 import io.regent.broker.log.batch.UsualBatch;
+import io.regent.broker.log.disk.DiskFullException;
+import io.regent.broker.log.disk.FileShortage;
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

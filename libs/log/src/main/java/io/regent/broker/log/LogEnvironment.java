@@ -1,5 +1,12 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.disk.DiskTask;
+import io.regent.broker.log.disk.DiskWork;
+import io.regent.broker.log.disk.FileShortage;
+import io.regent.broker.log.disk.KernelThread;
+import io.regent.broker.log.disk.PacedWrites;
+import io.regent.broker.log.disk.PendingWrites;
 import io.regent.common.ExpiryClock;
 import java.io.File;
 import java.io.IOException;
@@ -98,18 +105,6 @@ public record LogEnvironment(
     /** Removes deleted files after {@code delayMs}, or sooner if the broker is short of disk space. */
     public void removeLater(String name, String logDir, Runnable removal, long delayMs) {
         later(name, spaceIn(logDir).addRemoval(removal), delayMs);
-    }
-
-    /** Disk work that may fail. */
-    @FunctionalInterface
-    public interface DiskWork<T> {
-        T run() throws IOException;
-    }
-
-    /** Disk work without a result. */
-    @FunctionalInterface
-    public interface DiskTask {
-        void run() throws IOException;
     }
 
     /**

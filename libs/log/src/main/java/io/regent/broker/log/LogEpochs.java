@@ -1,5 +1,7 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.disk.DiskTask;
+import io.regent.broker.log.files.LogDirNames;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
@@ -33,7 +35,7 @@ final class LogEpochs extends LeaderEpochFileCache {
     /**
      * Continues the epochs in the log's directory.
      *
-     * @param stored what {@link MetadataFiles#readEpochs} found there
+     * @param stored what {@code MetadataFiles.readEpochs} found there
      * @param clean whether the log was closed cleanly
      */
     static LogEpochs open(File dir, List<EpochEntry> stored, LogEnvironment environment, boolean clean)
@@ -139,7 +141,7 @@ final class LogEpochs extends LeaderEpochFileCache {
     }
 
     /** Renames the log's directory, and schedules a write of all epochs to the new one. */
-    void move(LogEnvironment.DiskTask rename, File newDir) throws IOException {
+    void move(DiskTask rename, File newDir) throws IOException {
         checkpoint.move(rename, newDir);
         checkpoint.write(epochEntries());
     }

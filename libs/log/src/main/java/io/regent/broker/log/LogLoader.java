@@ -1,5 +1,13 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.disk.DiskTask;
+import io.regent.broker.log.files.LogDirNames;
+import io.regent.broker.log.files.LogListing;
+import io.regent.broker.log.files.MetadataFiles;
+import io.regent.broker.log.files.ResumePoint;
+import io.regent.broker.log.files.ResumePointFile;
+import io.regent.broker.log.files.RollNote;
+import io.regent.broker.log.segment.IndexEnds;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -282,7 +290,7 @@ public final class LogLoader {
         return new ProducerStates(topicPartition, current, environment);
     }
 
-    private void splittingOverflows(LogEnvironment.DiskTask work) throws IOException {
+    private void splittingOverflows(DiskTask work) throws IOException {
         for (int splits = 0; splits < MAX_SPLITS; splits++) {
             try {
                 work.run();

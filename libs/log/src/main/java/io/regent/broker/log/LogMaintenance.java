@@ -1,5 +1,7 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.disk.FileShortage;
+import io.regent.broker.log.disk.FreeSpace;
 import io.regent.common.Blocking;
 import java.io.File;
 import java.io.IOException;
@@ -124,7 +126,7 @@ public final class LogMaintenance {
     }
 
     /** Frees the blocks that XFS has set aside behind the segments, and returns about how many bytes they had. */
-    long releaseBlocks() {
+    public long releaseBlocks() {
         return store.segments().values().stream()
                 .filter(each -> each.size() >= FreeSpace.MIN_BYTES && each.size() != releasedAt.getOrDefault(each, 0))
                 .mapToLong(each -> store.onDisk("releasing unused blocks", () -> truncateToOwnLength(each)))

@@ -1,5 +1,7 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.files.RollNote;
+import io.regent.broker.log.segment.IndexEnds;
 import java.io.File;
 import java.io.IOException;
 import java.util.HashMap;

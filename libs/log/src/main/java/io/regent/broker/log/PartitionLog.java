@@ -4,6 +4,13 @@ import io.regent.broker.log.batch.AppendFailure;
 import io.regent.broker.log.batch.BatchChecks;
 import io.regent.broker.log.batch.CheckedRecords;
 import io.regent.broker.log.batch.UsualBatch;
+import io.regent.broker.log.disk.DiskFullException;
+import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.disk.DiskTask;
+import io.regent.broker.log.disk.DiskWork;
+import io.regent.broker.log.disk.FileShortage;
+import io.regent.broker.log.disk.SpaceLevel;
+import io.regent.broker.log.files.LogDirNames;
 import io.regent.common.Blocking;
 import io.regent.common.HealthFinding;
 import io.regent.common.Invariant;
@@ -231,7 +238,7 @@ public final class PartitionLog {
         return append(() -> appender.asFollower(checked, nowMs));
     }
 
-    private LogAppendInfo append(LogEnvironment.DiskWork<LogAppendInfo> work) {
+    private LogAppendInfo append(DiskWork<LogAppendInfo> work) {
         synchronized (lock) {
             if (space().is(SpaceLevel.FULL)) {
                 throw space().full();
@@ -542,7 +549,7 @@ public final class PartitionLog {
      * Runs a rename. This bypasses {@link SegmentStore#onDisk}, which does not treat an error during a rename as a disk
      * failure.
      */
-    private void rename(LogEnvironment.DiskTask task) {
+    private void rename(DiskTask task) {
         try {
             writeTopicId();
         } catch (DiskFullException e) {

@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.disk.FileShortage;
 import io.regent.common.Blocking;
 import java.io.IOException;
 import java.util.ArrayDeque;

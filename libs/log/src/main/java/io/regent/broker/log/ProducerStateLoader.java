@@ -1,6 +1,7 @@
 package io.regent.broker.log;
 
 import io.regent.broker.log.batch.BatchChecks;
+import io.regent.broker.log.segment.SegmentChunks;
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.util.ArrayList;

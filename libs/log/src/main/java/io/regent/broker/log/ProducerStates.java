@@ -1,5 +1,7 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.files.LogListing;
+import io.regent.broker.log.files.SnapshotFormat;
 import io.regent.common.Invariant;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,10 @@
 package io.regent.broker.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.regent.broker.log.files.ResumePoint;
+import io.regent.broker.log.files.ResumePointFile;
+import io.regent.broker.log.segment.IndexPrefix;
+import io.regent.broker.log.segment.LastBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.regent.broker.log;
 
 import io.regent.broker.log.batch.IndexRoom;
+import io.regent.broker.log.files.ResumePoint;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,8 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.files.ResumePoint;
+import io.regent.broker.log.segment.IndexWriter;
+import io.regent.broker.log.segment.SegmentChunks;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,13 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.disk.DiskTask;
+import io.regent.broker.log.disk.DiskWork;
+import io.regent.broker.log.disk.FileShortage;
+import io.regent.broker.log.disk.PendingWrites;
+import io.regent.broker.log.files.LogDirNames;
+import io.regent.broker.log.files.RollNote;
+import io.regent.broker.log.segment.ActiveSegmentFlush;
 import io.regent.common.Blocking;
 import io.regent.common.Invariant;
 import java.io.File;
@@ -278,7 +286,7 @@ public final class SegmentStore {
         return environment.time().hiResClockMs() - lastFlushMs;
     }
 
-    public <T> T onDisk(String what, LogEnvironment.DiskWork<T> work) {
+    public <T> T onDisk(String what, DiskWork<T> work) {
         return environment.onDisk(logDir(), () -> what + " in partition " + topicPartition, () -> {
             File dirBefore = dir;
             try {
@@ -306,7 +314,7 @@ public final class SegmentStore {
         });
     }
 
-    void onDisk(String what, LogEnvironment.DiskTask task) {
+    void onDisk(String what, DiskTask task) {
         onDisk(what, () -> {
             task.run();
             return null;
@@ -314,7 +322,7 @@ public final class SegmentStore {
     }
 
     /** Runs a change that cannot be repeated once it has begun; see {@link FileShortage}. */
-    <T> T uninterrupted(String what, LogEnvironment.DiskWork<T> work) {
+    <T> T uninterrupted(String what, DiskWork<T> work) {
         onDisk(what, FileShortage::probe);
         try {
             return onDisk(what, work);

@@ -1,8 +1,7 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.segment.LastBatch;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.record.DefaultRecordBatch;
-import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.storage.internals.log.LogSegment;
 
@@ -46,18 +45,10 @@ final class SegmentTail {
         while (index < batches.limit()) {
             int size = Records.LOG_OVERHEAD + batches.getInt(index + Records.SIZE_OFFSET);
             address = cache.add(address, offset, position + index - batches.position(), batches, index, size, keep);
-            offset = lastOffset(batches, index) + 1;
+            offset = LastBatch.lastOffset(batches, index) + 1;
             index += size;
         }
         newest = address;
-    }
-
-    /** Before format 2, a batch begins with its last offset. */
-    static long lastOffset(ByteBuffer batches, int index) {
-        long offset = batches.getLong(index + Records.OFFSET_OFFSET);
-        return batches.get(index + Records.MAGIC_OFFSET) < RecordBatch.MAGIC_VALUE_V2
-                ? offset
-                : offset + batches.getInt(index + DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET);
     }
 
     /**

@@ -4,6 +4,10 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.disk.SpaceLevel;
+import io.regent.broker.log.files.LogListing;
+import io.regent.broker.log.files.SnapshotFormat;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.segment.TimeIndexScan;
 import io.regent.common.ExpiryClock;
 import io.regent.common.Invariant;
 import java.io.IOException;

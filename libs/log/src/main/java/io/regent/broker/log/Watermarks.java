@@ -1,6 +1,7 @@
 package io.regent.broker.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.regent.broker.log.disk.DiskTask;
 import io.regent.common.Blocking;
 import java.io.IOException;
 import java.util.Optional;
@@ -237,7 +238,7 @@ final class Watermarks {
      * Runs a change that begins, ends or reloads transactions in the producer state. The high watermark cannot move
      * meanwhile. Called under the log's lock.
      */
-    void changeTransactions(LogEnvironment.DiskTask change) throws IOException {
+    void changeTransactions(DiskTask change) throws IOException {
         assert store.isLocked();
         synchronized (marksLock) {
             change.run();

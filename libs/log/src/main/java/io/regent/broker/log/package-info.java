@@ -1,7 +1,18 @@
 /**
- * This package stores one partition's log in Kafka's segment files, and implements appends, reads, truncation,
- * retention and recovery.
+ * This package stores one partition's log in Kafka's segment files. Begin with {@code PartitionLog}. Its parts share
+ * this package because they share its lock, which no other package may bypass:
  *
- * <p>Begin with {@code PartitionLog}, {@code LogAppender}, {@code LogReader} and {@code LogLoader}.
+ * <ul>
+ *   <li>State: {@code SegmentStore}, {@code Watermarks}, {@code LogEpochs}, {@code EpochCheckpoint}.
+ *   <li>Appends: {@code LogAppender}, {@code FollowerAppend}, {@code DuplicateSearch}.
+ *   <li>Reads: {@code LogReader}, {@code LogSlice}, {@code LogScan}, {@code TimestampSearch}, {@code TailCache},
+ *       {@code SegmentTail}, {@code RecentAppends}, {@code TruncationPoints}.
+ *   <li>Producers: {@code LogProducers}, {@code UnstableTransactions}, {@code SnapshotFiles}, and the classes whose
+ *       names begin with {@code Producer}.
+ *   <li>Rolls, truncation and deletion: {@code LogMaintenance}, {@code SegmentFiles}, {@code LogRetention},
+ *       {@code BlockedRetention}, {@code TimeIndexChecks}, {@code FileTimes}, {@code TombstoneState}.
+ *   <li>Loading and recovery: {@code LogLoader}, {@code InterruptedSwaps}, {@code SegmentOpener},
+ *       {@code SegmentRecovery}, {@code LostTails}, {@code ResumePoints}.
+ * </ul>
  */
 package io.regent.broker.log;

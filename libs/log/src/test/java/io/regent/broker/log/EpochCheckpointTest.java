@@ -6,6 +6,9 @@ import static io.regent.broker.log.LogFixture.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.broker.log.disk.PacedWrites;
+import io.regent.broker.log.files.LogListing;
+import io.regent.broker.log.files.MetadataFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,6 +11,7 @@ import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.broker.log.disk.DiskTask;
 import io.regent.common.Invariant;
 import io.regent.testing.Violates;
 import java.io.File;
@@ -177,7 +178,7 @@ class PartitionLogTest {
         assertThat(log.store().recoveryPoint()).isZero();
     }
 
-    private void assertGoesOfflineWithItsRecords(LogEnvironment.DiskTask faultyChange) {
+    private void assertGoesOfflineWithItsRecords(DiskTask faultyChange) {
         append(log, "1");
         File segment = log.store().active().log().file();
 

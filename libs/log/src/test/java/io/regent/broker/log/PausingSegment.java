@@ -1,5 +1,7 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.disk.DiskTask;
+import io.regent.broker.log.segment.ActiveSegmentFlush;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.kafka.common.record.FileRecords;
@@ -12,8 +14,8 @@ import org.apache.kafka.storage.internals.log.TimeIndex;
 /** Stands in for a segment, and lets a test act once at the moment when it is flushed or its index is opened. */
 public final class PausingSegment extends LogSegment {
     private final LogSegment real;
-    private LogEnvironment.DiskTask beforeFlush = () -> {};
-    private LogEnvironment.DiskTask beforeIndex = () -> {};
+    private DiskTask beforeFlush = () -> {};
+    private DiskTask beforeIndex = () -> {};
 
     private PausingSegment(LogSegment real) {
         super(
@@ -35,11 +37,11 @@ public final class PausingSegment extends LogSegment {
         return segment;
     }
 
-    public void beforeFlush(LogEnvironment.DiskTask action) {
+    public void beforeFlush(DiskTask action) {
         beforeFlush = action;
     }
 
-    public void beforeIndex(LogEnvironment.DiskTask action) {
+    public void beforeIndex(DiskTask action) {
         beforeIndex = action;
     }
 
@@ -64,7 +66,7 @@ public final class PausingSegment extends LogSegment {
     }
 
     private void runBeforeFlush() throws IOException {
-        LogEnvironment.DiskTask action = beforeFlush;
+        DiskTask action = beforeFlush;
         beforeFlush = () -> {};
         action.run();
     }
@@ -72,7 +74,7 @@ public final class PausingSegment extends LogSegment {
     /** The real segment is no longer in the log, so it opens its index at the path that it had before any rename. */
     @Override
     public OffsetIndex offsetIndex() throws IOException {
-        LogEnvironment.DiskTask action = beforeIndex;
+        DiskTask action = beforeIndex;
         beforeIndex = () -> {};
         action.run();
         return real.offsetIndex();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.regent.broker.log.files.LogListing;
 import io.regent.common.Invariant;
 import io.regent.testing.Violates;
 import java.io.File;

@@ -8,6 +8,7 @@ import static io.regent.broker.log.LogFixture.record;
 import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.files.ResumePointFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;

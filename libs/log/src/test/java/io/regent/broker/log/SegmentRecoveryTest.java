@@ -4,6 +4,9 @@ import static io.regent.broker.log.LogFixture.START_MS;
 import static io.regent.broker.log.LogFixture.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.files.LogDirNames;
+import io.regent.broker.log.files.LogListing;
+import io.regent.broker.log.files.ResumePointFile;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;

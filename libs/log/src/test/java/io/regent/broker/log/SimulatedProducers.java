@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.files.LogListing;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.regent.admin.check;
 
-import io.regent.broker.log.LogDirNames;
 import io.regent.broker.log.directory.DirectoryIdentity;
+import io.regent.broker.log.files.LogDirNames;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
 import java.io.File;

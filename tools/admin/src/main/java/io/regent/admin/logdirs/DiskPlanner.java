@@ -2,7 +2,7 @@ package io.regent.admin.logdirs;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.topics.Selection;
-import io.regent.broker.log.DiskSpace;
+import io.regent.broker.log.disk.DiskSpace;
 import io.regent.metadata.BrokerDisks.Volume;
 import java.util.Comparator;
 import java.util.List;

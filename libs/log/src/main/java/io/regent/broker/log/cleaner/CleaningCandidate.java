@@ -1,7 +1,7 @@
 package io.regent.broker.log.cleaner;
 
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SpaceLevel;
+import io.regent.broker.log.disk.SpaceLevel;
 import io.regent.metadata.znode.ClusterIdZnode;
 import java.io.IOException;
 import java.util.Collection;

@@ -1,14 +1,14 @@
 package io.regent.broker.log.cleaner;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.regent.broker.log.DiskFullException;
-import io.regent.broker.log.FileShortage;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SafeValues;
-import io.regent.broker.log.SegmentChunks;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.broker.log.disk.DiskFullException;
+import io.regent.broker.log.disk.FileShortage;
+import io.regent.broker.log.segment.SegmentChunks;
 import io.regent.common.EssentialThreads;
 import io.regent.common.HealthFinding;
 import java.io.IOException;

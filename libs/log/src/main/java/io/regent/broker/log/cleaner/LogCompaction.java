@@ -1,10 +1,10 @@
 package io.regent.broker.log.cleaner;
 
-import io.regent.broker.log.DiskSpace;
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SegmentChunks;
 import io.regent.broker.log.SegmentFiles;
 import io.regent.broker.log.batch.DecompressionBuffers;
+import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.segment.SegmentChunks;
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.regent.broker.log.cleaner;
 
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SegmentChunks;
 import io.regent.broker.log.batch.DecompressionBuffers;
+import io.regent.broker.log.segment.SegmentChunks;
 import java.io.IOException;
 import java.security.DigestException;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.regent.broker.log.directory;
 
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.disk.DiskTask;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,7 +99,7 @@ public final class LogDirectories {
     }
 
     /** Runs disk work; a disk error takes the directory offline and is not thrown. Neither is a lack of descriptors. */
-    public void onDisk(LogDirectory dir, String what, LogEnvironment.DiskTask work) {
+    public void onDisk(LogDirectory dir, String what, DiskTask work) {
         if (isOffline(dir)) {
             return;
         }

@@ -1,6 +1,6 @@
 package io.regent.broker.log.directory;
 
-import io.regent.broker.log.DiskSpace;
+import io.regent.broker.log.disk.DiskSpace;
 import java.io.File;
 import java.io.IOException;
 import java.util.Collection;

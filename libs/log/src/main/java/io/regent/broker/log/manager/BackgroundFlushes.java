@@ -2,8 +2,8 @@ package io.regent.broker.log.manager;
 
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.PendingWrites;
 import io.regent.broker.log.ResumePoints;
+import io.regent.broker.log.disk.PendingWrites;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

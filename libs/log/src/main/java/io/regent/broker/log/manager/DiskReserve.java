@@ -1,17 +1,19 @@
 package io.regent.broker.log.manager;
 
-import io.regent.broker.log.DiskSpace;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SpaceLevel;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.disk.FreeSpace.AuditedLog;
+import io.regent.broker.log.disk.SpaceLevel;
 import io.regent.common.HealthFinding;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,9 +54,18 @@ public final class DiskReserve {
     /** Sets each directory's reserve, before the logs are opened. */
     public void keep(long bytes) {
         for (LogDirectory dir : directories.live()) {
-            dir.space().freeSpace().watch(environment, manager::logsAndCopies);
+            dir.space()
+                    .freeSpace()
+                    .watch(dir.space(), this::openLogs, audit -> environment.later("audit-disk", audit, 0));
             dir.space().reserve(bytes, () -> environment.later("disk-level", this::report, 0));
         }
+    }
+
+    private Stream<AuditedLog> openLogs() {
+        return manager.logsAndCopies().stream()
+                .filter(log -> log.store().isReadable())
+                .map(log ->
+                        new AuditedLog(log.space(), log::sizeInBytes, log::flush, log.maintenance()::releaseBlocks));
     }
 
     /** Sets the one listener, which is called when {@link #isShort} may have changed. */

@@ -1,9 +1,9 @@
 package io.regent.broker.log.manager;
 
 import io.regent.broker.log.LogEnvironment;
-import io.regent.broker.log.PendingWrites.Progress;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.broker.log.disk.PendingWrites.Progress;
 import java.util.Set;
 import java.util.stream.Collectors;
 

@@ -1,6 +1,6 @@
 package io.regent.broker.log.manager;
 
-import io.regent.broker.log.LogDirNames;
+import io.regent.broker.log.files.LogDirNames;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;

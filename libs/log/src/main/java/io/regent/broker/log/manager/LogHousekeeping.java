@@ -1,8 +1,6 @@
 package io.regent.broker.log.manager;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.regent.broker.log.FileShortage;
-import io.regent.broker.log.LogDirNames;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.LogMaintenance;
 import io.regent.broker.log.PartitionLog;
@@ -10,6 +8,9 @@ import io.regent.broker.log.cleaner.LogCleaner;
 import io.regent.broker.log.directory.LogDirFailureListener;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.broker.log.disk.DiskTask;
+import io.regent.broker.log.disk.FileShortage;
+import io.regent.broker.log.files.LogDirNames;
 import io.regent.common.EssentialThreads;
 import java.io.File;
 import java.io.IOException;
@@ -325,7 +326,7 @@ final class LogHousekeeping {
                 .toList();
     }
 
-    void onDisk(LogDirectory dir, String what, LogEnvironment.DiskTask work) {
+    void onDisk(LogDirectory dir, String what, DiskTask work) {
         directories.onDisk(dir, what, work);
     }
 

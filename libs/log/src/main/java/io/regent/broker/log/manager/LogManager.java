@@ -1,19 +1,19 @@
 package io.regent.broker.log.manager;
 
-import io.regent.broker.log.FileShortage;
-import io.regent.broker.log.LogDirNames;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.LogMaintenance;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.ProducerBudget;
-import io.regent.broker.log.SpaceLevel;
 import io.regent.broker.log.cleaner.LogCleaner;
 import io.regent.broker.log.directory.CleanShutdown;
 import io.regent.broker.log.directory.DirectoryIdentity;
 import io.regent.broker.log.directory.LogDirFailureListener;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.broker.log.disk.FileShortage;
+import io.regent.broker.log.disk.SpaceLevel;
+import io.regent.broker.log.files.LogDirNames;
 import io.regent.common.ExpiryClock;
 import io.regent.common.Invariant;
 import io.regent.metadata.RegistrationTag;

@@ -1,9 +1,9 @@
 package io.regent.broker.log.manager;
 
-import io.regent.broker.log.FileShortage;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
+import io.regent.broker.log.disk.FileShortage;
 import java.util.Collection;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;

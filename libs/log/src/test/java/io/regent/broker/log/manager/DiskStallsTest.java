@@ -4,7 +4,7 @@ import static io.regent.broker.log.manager.DiskStalls.TICKS_PER_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.broker.log.PendingWrites;
+import io.regent.broker.log.disk.PendingWrites;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.PausingSegment;
-import io.regent.broker.log.StalledWriter;
+import io.regent.broker.log.disk.StalledWriter;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SpaceLevel;
+import io.regent.broker.log.disk.SpaceLevel;
 import io.regent.common.HealthFinding;
 import io.regent.testing.Programs;
 import java.nio.charset.StandardCharsets;

@@ -1,0 +1,106 @@
+package io.regent.broker.log.files;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.common.CheckpointFile;
+import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
+import org.apache.kafka.storage.internals.checkpoint.PartitionMetadataFile;
+import org.apache.kafka.storage.internals.log.EpochEntry;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads a log's leader-epoch-checkpoint and partition.metadata, and removes a file that cannot be parsed. Kafka's
+ * classes would treat such a file as a disk failure, and take all other logs of the log directory offline. Both files
+ * can be restored. Stateless.
+ */
+public final class MetadataFiles {
+    // Operators configure the level by this name.
+    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.log.MetadataFiles");
+
+    private static final int SMALL_BYTES = 1024;
+    private static final int EPOCHS_VERSION = 0;
+
+    private MetadataFiles() {}
+
+    @FunctionalInterface
+    public interface Parser<T> {
+        T parse(String text) throws IOException;
+    }
+
+    /** @return empty if the file was damaged, so that the leader epochs must be read from the records */
+    public static Optional<List<EpochEntry>> readEpochs(LogListing listing) throws IOException {
+        File file = LeaderEpochCheckpointFile.newFile(listing.dir());
+        return listing.has(file) ? readOrDelete(file, text -> parseEpochs(file, text)) : Optional.of(List.of());
+    }
+
+    /** @return empty if the file is missing or was damaged, which is safe because the controller sends the id again */
+    public static Optional<Uuid> readTopicId(LogListing listing) throws IOException {
+        File file = PartitionMetadataFile.newFile(listing.dir());
+        return listing.has(file) ? readOrDelete(file, MetadataFiles::parseTopicId) : Optional.empty();
+    }
+
+    /** Reads a file that is usually small, with fewer system calls than {@link Files#readAllBytes} makes. */
+    static ByteBuffer readAll(File file) throws IOException {
+        try (InputStream in = new FileInputStream(file)) {
+            byte[] bytes = new byte[SMALL_BYTES];
+            int length = in.readNBytes(bytes, 0, bytes.length);
+            return length < bytes.length
+                    ? ByteBuffer.wrap(bytes, 0, length)
+                    : ByteBuffer.wrap(Files.readAllBytes(file.toPath()));
+        }
+    }
+
+    public static <T> Optional<T> readOrDelete(File file, Parser<T> parser) throws IOException {
+        // An error in reading the file propagates to the caller.
+        ByteBuffer content = readAll(file);
+        try {
+            return Optional.of(parser.parse(
+                    StandardCharsets.UTF_8.newDecoder().decode(content).toString()));
+        } catch (IOException | RuntimeException e) {
+            LOG.error("Cannot parse {} ({} bytes). Deleting it; the broker rebuilds it", file, content.limit(), e);
+            Files.delete(file.toPath());
+            return Optional.empty();
+        }
+    }
+
+    private static List<EpochEntry> parseEpochs(File file, String text) throws IOException {
+        BufferedReader lines = new BufferedReader(new StringReader(text), text.length() + 1);
+        return new CheckpointFile.CheckpointReadBuffer<>(
+                        file.getPath(), lines, EPOCHS_VERSION, LeaderEpochCheckpointFile.FORMATTER)
+                .read();
+    }
+
+    /** Like Kafka, this accepts later versions of the file, which may have more lines. */
+    private static Uuid parseTopicId(String text) throws IOException {
+        BufferedReader lines = new BufferedReader(new StringReader(text), text.length() + 1);
+        if (Integer.parseInt(nextValue(lines)) < 0) {
+            throw new IOException("Expected a version and a topic id");
+        }
+        Uuid id = Uuid.fromString(nextValue(lines));
+        if (id.equals(Uuid.ZERO_UUID)) {
+            throw new IOException("The topic id is zero");
+        }
+        return id;
+    }
+
+    private static String nextValue(BufferedReader lines) throws IOException {
+        String line = Objects.requireNonNullElse(lines.readLine(), "");
+        int start = line.indexOf(':') + 1;
+        if (start == 0 || start == line.length() || !Character.isWhitespace(line.charAt(start))) {
+            throw new IOException("Expected a key and a value in each line");
+        }
+        return line.substring(start).stripLeading();
+    }
+}

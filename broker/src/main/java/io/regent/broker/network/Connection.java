@@ -88,8 +88,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private static final int HOLD_HEARTBEAT_MS = 50;
 
     /**
-     * How long a client's request may wait once other brokers take over the partitions of a stalled disk. A request
-     * that does not need that disk takes far less time.
+     * How long a client's request may wait before its connection is closed, while other brokers take over this broker's
+     * partitions because a disk has stalled. A request that does not need that disk takes far less time.
      */
     private static final long MAX_WAIT_WHILE_REPLACED_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -183,7 +183,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         return 0;
     }
 
-    /** The rest of an incomplete frame, if the socket can be read straight into it; otherwise null. */
+    /** Returns the unfilled part of the current frame if the socket can be read straight into it, or else null. */
     ByteBuf readTarget() {
         return state.isClosing() || decoder.hasTls() ? null : assembler.rest();
     }
@@ -343,9 +343,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         readAheadBytes = bytes;
     }
 
-    /**
-     * Reports the memory that is held only because the peer has not sent the rest of a request, or not read a response.
-     */
+    /** Reports to {@link SlowTransfers} the memory held by a partly received request and by unsent responses. */
     private void countTransfer() {
         long bytes = assembler.bufferedBytes();
         if (exchanges.completedHead() != null) {
@@ -446,7 +444,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
      */
     boolean resume(RequestDispatcher dispatcher) {
         return laterOnEventLoop(() -> {
-            // The transition has its own guard, so that the room goes to another connection if it fails.
+            // Catch a failure of this transition here, so that the free slot still goes to another connection.
             run(() -> state = state.endWait(Dispatch.PARKED));
             if (!dispatchNext() && state.dispatch() != Dispatch.PARKED) {
                 dispatcher.resumeOne();
@@ -455,7 +453,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         });
     }
 
-    /** Returns false if the peer may have sent its requests again elsewhere. Any thread may call it. */
+    /** Whether the channel is open and the peer has not given up on its requests. Any thread may call it. */
     boolean isConnected() {
         return context.channel().isActive() && !peer.hasGivenUp();
     }
@@ -545,10 +543,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         }
     }
 
-    /**
-     * Writes responses in request order while the peer reads them; then decodes further requests if there is room
-     * again.
-     */
+    /** Writes responses in request order while the channel is writable, and resumes decoding if that made room. */
     private void writeResponses() {
         boolean wasFull = !exchanges.acceptsNext();
         try {
@@ -666,7 +661,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         }
     }
 
-    /** Closes the connection once earlier responses are sent. */
     private void closeAfterFlush() {
         beginClosing();
         context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);

@@ -18,7 +18,7 @@ record ConnectionState(Phase phase, Dispatch dispatch, int throttles) {
     enum Phase {
         /** The socket is read, first for the login and then for requests. */
         OPEN,
-        /** The peer has ended its output. All complete requests that it has sent are still served. */
+        /** The peer has half-closed the socket. All complete requests that it has sent are still served. */
         DRAINING,
         /** A request was invalid, or its handler asked for a disconnect. Only earlier requests are still served. */
         REFUSING,
@@ -63,7 +63,7 @@ record ConnectionState(Phase phase, Dispatch dispatch, int throttles) {
         return phase == Phase.OPEN && throttles == 0;
     }
 
-    /** Whether received bytes are used. TLS still passes on its buffered records when the socket is no longer read. */
+    /** Whether received bytes are decoded or dropped. The TLS handler may deliver some after reading has stopped. */
     boolean acceptsBytes() {
         return phase == Phase.OPEN || phase == Phase.DRAINING;
     }

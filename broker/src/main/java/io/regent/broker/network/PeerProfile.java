@@ -77,7 +77,7 @@ final class PeerProfile {
                 && PeerState.hasGivenUp(traffic == TrafficClass.BROKERS, System.nanoTime() - readNs.getAsLong());
     }
 
-    /** The class of the peer's latest request. */
+    /** The traffic class of the peer's latest request. */
     TrafficClass traffic() {
         return traffic;
     }

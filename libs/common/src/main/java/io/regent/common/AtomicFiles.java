@@ -7,7 +7,7 @@ import java.nio.file.StandardCopyOption;
 
 /** Replaces files so that a reader sees either the old content or all of the new one. Stateless. */
 public final class AtomicFiles {
-    /** Creates a file. It sets the permissions, and flushes the file if that must survive a power cut. */
+    /** An implementation creates the file, sets its permissions, and flushes it if it must survive a power cut. */
     public interface Content {
         void writeTo(Path file) throws IOException;
     }

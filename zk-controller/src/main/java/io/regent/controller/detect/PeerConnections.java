@@ -24,7 +24,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps two connections open to the process behind one registration of a peer, and keeps trying while it is dead.
- * {@link SocketEvidence} and {@link PeerHeartbeat} judge the process by them, and {@link PeerReporter} reports that.
+ * {@link SocketEvidence} and {@link PeerHeartbeat} use them to detect an exit or a hang, which {@link PeerReporter}
+ * reports.
  *
  * <p>The {@link State} alternates between waiting and connecting until {@link #close}. Whenever an attempt ends or a
  * connection closes, the next attempt is scheduled. The invariants are that one attempt is under way at a time, that at
@@ -43,7 +44,7 @@ final class PeerConnections {
      */
     private static final int CONNECT_TIMEOUT_MS = 1_500;
 
-    /** A connection that closes sooner than this was not really accepted. */
+    /** A connection that closes sooner than this does not show that the peer is alive. */
     private static final long SHORT_LIVED_MS = 500;
 
     /**
@@ -67,7 +68,6 @@ final class PeerConnections {
     }
 
     interface Listener {
-        /** A connection was made. */
         void connected(int brokerId);
 
         /** The last open connection closed. */
@@ -96,12 +96,12 @@ final class PeerConnections {
     private Optional<Future<?>> nextAttempt = Optional.empty();
 
     /**
-     * The route of the last connection, until it fails. The second connection and the proof of a death use it, so that
-     * they concern the same process and wait for no look-up.
+     * The resolved address of the last connection, until it fails. The second connection and the attempts that confirm
+     * an exit reuse it, so that they reach the same process and need no DNS look-up.
      */
     private Optional<Route> route = Optional.empty();
 
-    /** The text that names the IP address of the last attempt in a message. */
+    /** The IP address of the last attempt, as a suffix for the host name in messages. It may be empty. */
     private String addressNote = "";
     /** How many connections in a row were reset, or closed within {@link #SHORT_LIVED_MS}. */
     private int shortLived;
@@ -130,18 +130,15 @@ final class PeerConnections {
                 : Optional.empty();
     }
 
-    /**
-     * Takes over the verdicts on the peer's previous registration, which last until the peer responds. Called before
-     * {@link #open}.
-     */
+    /** Inherits whether the peer was reported dead or silent under its last registration. Precedes {@link #open}. */
     void continueFrom(PeerConnections previous) {
         reporter.continueFrom(previous.reporter, heartbeat.isPresent());
         if (isDead()) {
             heartbeat.ifPresent(PeerHeartbeat::presumeDead);
         }
         if (heartbeat.isPresent() && previous.heartbeat.isPresent()) {
-            // The timestamp identifies the process, which keeps it in all its registrations. The verdict cannot show a
-            // restart, because the new process may already have ended it by responding on the same port.
+            // Detect a restart by the timestamp, which is the same in all registrations of one process. The verdict is
+            // no help here, because the new process may already have reset it by responding on the same port.
             heartbeat.get().continueFrom(previous.heartbeat.get(), previous.peer.timestampMs() == peer.timestampMs());
         }
         if (isDead() || reporter.isSilent()) {
@@ -165,7 +162,7 @@ final class PeerConnections {
                 .map(each -> new PeerWatch.Silent(peer.id(), each.accepts()));
     }
 
-    /** Returns how long the peer has owed a response; empty after an exit, which no timeout has to detect. */
+    /** Returns how long a heartbeat has awaited its response; empty without heartbeats or after the peer's exit. */
     Optional<SilenceMeter.Sample> sample(long nowMs) {
         return heartbeat.filter(each -> !hasExited()).map(each -> each.sample(peer.epoch(), nowMs));
     }
@@ -215,7 +212,7 @@ final class PeerConnections {
                 guarded(() -> attemptEnded(attempt));
             }
             if (done.isSuccess() && !channels.contains(attempt.channel())) {
-                // This connection was not adopted, so it has no listener that would count its closing as evidence.
+                // The connection is unwanted. It has no close listener, so closing it does not look like an exit.
                 var unused = attempt.channel().close();
             }
         });
@@ -292,7 +289,7 @@ final class PeerConnections {
         connectAfter(shortLived == 0 ? 0 : delayAfterShortLivedMs());
     }
 
-    /** Makes the next attempt use the host's next address, because this one accepts only useless connections. */
+    /** Makes the next attempt use the host's next address, since this one rejects or quickly closes connections. */
     private void leaveRoute() {
         route.ifPresent(Route::failed);
         route = Optional.empty();
@@ -330,7 +327,7 @@ final class PeerConnections {
         }
     }
 
-    /** If the peer gets no heartbeats, a connection that stays open counts as its response. */
+    /** Reports a dead peer as alive if the connection stays open. It is used where heartbeats cannot be sent. */
     private void reportAliveIfItStaysOpen(Channel made) {
         if (isDead()) {
             Runnable check = () -> {

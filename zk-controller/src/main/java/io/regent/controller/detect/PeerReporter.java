@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  */
 final class PeerReporter implements PeerHeartbeat.Listener {
 
-    /** Evidence only moves the verdict down this list, and a response resets it. Each change is reported once. */
+    /** Evidence changes a verdict only to a later constant, and a response resets it. Each change is reported once. */
     enum Verdict {
         ALIVE,
         /** The process hangs, or was reported dead under an earlier registration. It may still exit. */

@@ -24,10 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the announcements of one term to one registration of a broker. One request is in flight at a time, since
- * brokers process them in order. After a lost connection the same request is sent again, which does no harm if the
- * broker has already processed it. A {@link Reconnector} provides the connection, and follows the broker to a new
- * address. The channel to a broker that is suspected of being dead keeps trying, but the term does not wait for it.
+ * Sends the state changes that the controller announces in one term to one registration of a broker. One request is in
+ * flight at a time, since brokers process them in order. After a lost connection the same request is sent again, which
+ * does no harm if the broker has already processed it. A {@link Reconnector} provides the connection, and follows the
+ * broker to a new address. The channel to a broker that is suspected of being dead keeps trying, but the term does not
+ * wait for it.
  *
  * <p>The controller's loop calls the package-private methods. They pass their work to the channel's event loop, which
  * never blocks.
@@ -36,18 +37,15 @@ final class BrokerChannel implements Reconnector.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerChannel.class);
 
-    /**
-     * The delay before the channel's metrics are registered. Registering takes time that a takeover should not wait
-     * for.
-     */
+    /** The channel registers its metrics after this delay, so that doing so does not slow a controller failover. */
     private static final long METRICS_AFTER_MS = 1_000;
 
-    /** How many times in a row this node's own broker waits {@link #YIELD_MS} for the other brokers. */
+    /** The metadata for the controller's own broker is held back for at most this many {@link #YIELD_MS} periods. */
     static final int MAX_YIELDS = 100;
 
     /**
-     * How long this node's own broker waits for the others at a time. It exceeds the interval between the announcements
-     * of two commits of one decision.
+     * The period at which the channel to the controller's own broker checks whether it may send the metadata that it
+     * holds back. It exceeds the gap between two announcements of a decision that takes several commits.
      */
     static final long YIELD_MS = 20;
 
@@ -57,10 +55,7 @@ final class BrokerChannel implements Reconnector.Owner {
      */
     static final long MAX_UNSERVED_MS = 1_000;
 
-    /**
-     * How often a request is repeated that Kafka 2.4 or 2.5 failed to process; the back-off spreads that over 1.5
-     * seconds.
-     */
+    /** How often a request is retried after UNKNOWN_SERVER_ERROR from Kafka 2.4 or 2.5. The retries take 1.5 s. */
     static final int MAX_REPEATS = 5;
 
     /** Whether the controller suspects this registration of being dead, or did so earlier. */
@@ -93,7 +88,7 @@ final class BrokerChannel implements Reconnector.Owner {
     private boolean needsMetadataCheck = true;
     /** The request that the broker has yet to accept, or null. It outlives the connection that it was sent on. */
     private RequestSource.Outgoing inFlight;
-    /** How many announcements to this broker the term waits for. */
+    /** The number of announcements that the controller still expects this broker to acknowledge. */
     private int unacknowledged;
 
     /** How many of the term's {@link DeletedTopics} were queued here or confirmed by the broker before. */
@@ -101,7 +96,7 @@ final class BrokerChannel implements Reconnector.Owner {
     /** How many of the term's {@link DeletedTopics} the broker knows once it has processed the request in flight. */
     private long deletionsSent;
 
-    /** How many periods of {@link #YIELD_MS} the current wait for the other brokers has begun; 0 without a wait. */
+    /** For how many {@link #YIELD_MS} periods {@link #awaitQuiet} has run, including this one; 0 if it is idle. */
     private int yields;
 
     private int announced;
@@ -138,7 +133,6 @@ final class BrokerChannel implements Reconnector.Owner {
         this.queries = new QueryChannel(term, broker, eventLoop, shared::publish);
     }
 
-    /** The current content of the registration. */
     BrokerRegistration broker() {
         return broker;
     }
@@ -168,8 +162,8 @@ final class BrokerChannel implements Reconnector.Owner {
     }
 
     /**
-     * Sets whether the broker is suspected. The term does not wait for a suspected broker. When the suspicion ends, the
-     * channel reconnects without a back-off.
+     * Sets whether the broker is suspected. The controller does not wait for a suspected broker's responses. When the
+     * suspicion ends, the channel reconnects without a back-off.
      */
     void setSuspected(boolean suspected) {
         if (suspected == isSuspected()) {
@@ -223,9 +217,7 @@ final class BrokerChannel implements Reconnector.Owner {
         });
     }
 
-    /**
-     * Updates the content of the registration. If the address has changed, all unsent requests go to the new address.
-     */
+    /** Updates the registration. If the broker's address has changed, all unsent requests go to the new address. */
     void registered(BrokerRegistration now, Optional<Endpoint> at) {
         broker = now;
         eventLoop.execute(() -> {
@@ -252,7 +244,7 @@ final class BrokerChannel implements Reconnector.Owner {
      * Queues this broker's part of the announcements.
      *
      * @param unserved new partitions whose metadata waits for {@link #served}, but at most {@link #MAX_UNSERVED_MS}
-     * @param deletions how many {@link DeletedTopics} the term has had up to these announcements
+     * @param deletions the number of topic deletions in this term, including those in these announcements
      */
     void announce(Announcements announcements, PartitionSet unserved, long deletions) {
         boolean isAwaited = !isSuspected();
@@ -320,7 +312,7 @@ final class BrokerChannel implements Reconnector.Owner {
         unacknowledged = 0;
     }
 
-    /** Asks whether the broker has any metadata before the first control request, which would give it some. */
+    /** Checks whether the broker's metadata cache is empty, before the first control request fills it. */
     @Override
     public void connected(BrokerConnection made) {
         if (!needsMetadataCheck) {
@@ -371,9 +363,9 @@ final class BrokerChannel implements Reconnector.Owner {
     }
 
     /**
-     * Whether metadata waits until the other brokers have theirs. This node gets a large amount of metadata last, since
-     * applying it competes with the controller for processors. But a node with replicas has clients, which wait for its
-     * metadata to find the new leaders.
+     * Whether this channel holds back metadata until the other brokers have theirs. The controller's own broker gets a
+     * large update last, since applying it competes with the controller for processors. That does not apply if the
+     * broker has replicas, because its clients then need the metadata to find the new leaders.
      */
     private boolean yieldsToOthers() {
         return isOwn() && outbox.hasMuchMetadata() && !outbox.brokerHasReplicas();

@@ -18,7 +18,7 @@ import java.util.Optional;
  * </pre>
  *
  * <p>Every other transition violates an invariant. So at most one connection carries requests, and it is replaced only
- * when its successor is ready. A gap between the two would support a false report of the broker's death.
+ * when its successor is ready. The controller would count a gap between them as evidence that the broker died.
  */
 sealed interface ChannelState {
 

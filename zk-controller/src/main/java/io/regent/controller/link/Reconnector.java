@@ -19,7 +19,7 @@ import org.slf4j.event.Level;
  */
 final class Reconnector {
 
-    /** Operators configure this logger by its released name. */
+    /** This class logs as {@link BrokerChannel}, because operators' logging configurations use that name. */
     private static final Logger LOG = LoggerFactory.getLogger(BrokerChannel.class);
 
     private static final long MAX_BACKOFF_MS = 1_000;
@@ -205,8 +205,8 @@ final class Reconnector {
     }
 
     /**
-     * Logs a failure, and schedules the next attempt. A series of failures causes one warning. A node that cannot reach
-     * itself gets a separate warning elsewhere, which names the remedy.
+     * Logs a failure, and schedules the next attempt. A series of failures causes one warning. A failure to reach this
+     * node's own broker causes none, because {@code AdvertisedAddressCheck} warns of that and names the remedy.
      */
     private void backOff(Endpoint at, String reason, boolean mayBeShutdown) {
         owner.disconnected();

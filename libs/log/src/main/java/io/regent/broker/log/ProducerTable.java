@@ -29,7 +29,7 @@ final class ProducerTable {
             super(producerId, RecordBatch.NO_PRODUCER_EPOCH, -1, -1, OptionalLong.empty(), Optional.empty());
         }
 
-        /** Returns for how long the producer had at least been idle at {@code atNs}. */
+        /** Returns a lower bound for the producer's idle time at {@code atNs}. */
         long idleNs(long atNs) {
             return hasWritten ? 0 : atNs - idleSinceNs;
         }
@@ -82,7 +82,7 @@ final class ProducerTable {
                 .filter(entry -> entry.currentTxnFirstOffset().isEmpty());
     }
 
-    /** Lets the idle time begin now for all producers that have written since the last call. */
+    /** Restarts the idle time of all producers that have written since the last call. */
     void noteWrites(long nowNs) {
         entries.values().stream().filter(entry -> entry.hasWritten).forEach(entry -> entry.setIdleSince(nowNs));
     }

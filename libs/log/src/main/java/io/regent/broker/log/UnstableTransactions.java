@@ -13,7 +13,7 @@ import org.apache.kafka.storage.internals.log.TxnMetadata;
 
 /**
  * The transactions that hold back a log's last stable offset. A transaction is open from its first batch to its marker,
- * and then decided until the high watermark has passed that marker. All maps use its first offset as their key.
+ * and then decided until the high watermark has passed that marker. All maps are keyed by first offset.
  *
  * <p>The high watermark moves without the partition log's lock. So the lock of {@link Watermarks} suffices for
  * {@link #dropDecidedBelow} and {@link #firstUnstable}, and all other changes need both locks.
@@ -24,7 +24,7 @@ final class UnstableTransactions {
     private final NavigableMap<Long, TxnMetadata> open = new TreeMap<>();
     private final NavigableMap<Long, Decided> decided = new TreeMap<>();
 
-    /** When each open transaction began, on the monotonic clock. Clients choose the timestamps of their records. */
+    /** When each open transaction began, on the monotonic clock, since clients' timestamps cannot be trusted. */
     private final NavigableMap<Long, Long> sinceMsByFirstOffset = new TreeMap<>();
 
     private volatile OptionalLong oldestSinceMs = OptionalLong.empty();
@@ -88,7 +88,7 @@ final class UnstableTransactions {
         publish();
     }
 
-    /** No file stores the age, but a transaction is at least as old as the last write to the segment where it began. */
+    /** Backdates each open transaction to the last write of the segment where it began, as no file stores its age. */
     void dateBy(LogSegments segments, long wallClockMs, long nowMs) {
         sinceMsByFirstOffset.replaceAll((firstOffset, sinceMs) -> segments.floorSegment(firstOffset)
                 .or(segments::firstSegment)
@@ -97,7 +97,7 @@ final class UnstableTransactions {
         publish();
     }
 
-    /** The age of the first open transaction, or 0 without one. It takes no lock, which a stalled disk could hold. */
+    /** Returns the first open transaction's age, or 0. It takes no lock, so that a stalled disk cannot block it. */
     long oldestMs(long nowMs) {
         return nowMs - oldestSinceMs.orElse(nowMs);
     }

@@ -34,15 +34,16 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
     /** One watcher is reused, so that setting the watch again does not duplicate events. */
     private final Watcher watcher = this::notified;
 
-    /** This field is volatile, because the threads that query the brokers stop when the controller changes. */
+    /** The state is volatile, because the threads that confirm an election read it to see if they are outdated. */
     private volatile State state = new Absent();
 
     private Change lastChange = new Change(0, WatchedEvent.NO_ZXID, false);
     private boolean isConnectionLost;
 
     /**
-     * What the watch knows of {@code /controller}. The first read of each connection finds it {@code Held} or
-     * {@code Absent}. When its holder loses it, it is {@code Vacated}, and after an election it is {@code Held} again.
+     * What the watch knows of {@code /controller}. The first read after connecting to ZooKeeper finds it {@code Held}
+     * or {@code Absent}. When its holder loses it, it is {@code Vacated}, and after an election it is {@code Held}
+     * again.
      */
     private sealed interface State {}
 
@@ -110,7 +111,7 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
         confirmation.close();
     }
 
-    /** An election can be over before a read returns, so its steps get the times of ZooKeeper's notifications. */
+    /** Records the time of a change when ZooKeeper reports it, since an election can end before a read returns. */
     private void notified(WatchedEvent event) {
         long nowMs = System.currentTimeMillis();
         if (event.getType() != Watcher.Event.EventType.None) {
@@ -137,9 +138,7 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
                 this::failed);
     }
 
-    /**
-     * Reports a refused call. A call that lost its connection is not reported, since it is repeated on the reconnect.
-     */
+    /** Reports a call that ZooKeeper refused. A call that lost its connection is repeated after the reconnect. */
     private void failed(ZkFailure failure) {
         if (!failure.outcomeUnknown()) {
             addNow(RaceStep.Stage.UNREADABLE, "ZooKeeper refused a request: " + failure.getMessage());

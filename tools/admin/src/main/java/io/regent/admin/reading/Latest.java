@@ -20,14 +20,14 @@ public final class Latest<T> {
     record Pace(long intervalMs, long freshMs, long maxAgeMs, long longWaitMs) {}
 
     /**
-     * The age bridges a refresh that fails during a failover, or waits for a broker that hangs. The long wait lets
-     * connections open, and leaves time to respond within a second.
+     * The default pace. Its maximum age keeps the value available while a refresh fails during a failover or waits for
+     * a hung broker. Its long wait is enough to open connections, and leaves time to respond within a second.
      */
     static final Pace STEADY = new Pace(2_000, 6_000, 6_000, 800);
 
     /**
-     * This wait is enough for healthy brokers, so that a single request gets the current value. The page polls every
-     * 250 ms.
+     * How long a request waits for a refresh if the cached value is fresh. Healthy brokers respond within this time,
+     * and it is shorter than the 250 ms at which the web page polls.
      */
     private static final long SHORT_WAIT_MS = 100;
 

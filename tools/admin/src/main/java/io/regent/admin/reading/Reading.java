@@ -14,28 +14,20 @@ import org.slf4j.LoggerFactory;
  * readings grows with their duration, and a source that nobody needs is released. Any thread.
  */
 public final class Reading<T> {
-    // Operators configure the level by this name.
+    // The logger's name differs from the class's, because operators' logging configurations use this name.
     private static final Logger LOG = LoggerFactory.getLogger("io.regent.view.reading.Reading");
 
     static final long MIN_INTERVAL_MS = 1_000;
 
-    /**
-     * The interval is this multiple of a reading's duration, so that the brokers are left alone for 95 % of the time.
-     */
+    /** The interval is this multiple of a reading's duration, so that readings run for only 5 % of the time. */
     static final int INTERVAL_PER_DURATION = 20;
 
     private static final long MAX_INTERVAL_MS = 60_000;
 
-    /**
-     * A value is outdated after two intervals and this time, which lets a reading outlast a broker that does not
-     * respond.
-     */
+    /** A value is outdated after two intervals plus this time, in which a reading can wait for a hung broker. */
     static final long GRACE_MS = 3_000;
 
-    /**
-     * Longer than the usual intervals of scrapes. After this time without a request, the value and the connections are
-     * released.
-     */
+    /** The value and the connections are released after this idle time, which exceeds the usual scrape intervals. */
     private static final long KEEP_MS = 120_000;
 
     /**

@@ -62,10 +62,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     private final BrokerIdTakeover takeover;
     private final CompletableFuture<Long> firstEpoch = new CompletableFuture<>();
 
-    /**
-     * The watcher of the registration. One instance is reused, since ZooKeeper's client keeps each watcher that it gets
-     * until the session ends.
-     */
+    /** One watcher is reused, since ZooKeeper's client keeps every distinct watcher until the session ends. */
     private final Watcher watcher = this::changed;
 
     /** The sessions in which this process may have created a registration that still exists. */
@@ -77,7 +74,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
     /** The endpoints from {@link #advertise}, until ZooKeeper has confirmed a rewrite of the znode with them. */
     private Optional<List<Endpoint>> pendingEndpoints = Optional.empty();
 
-    /** This number rises to abandon the running check: responses to calls of an earlier generation are ignored. */
+    /** Incrementing the generation abandons the running check, whose ZooKeeper responses are then ignored. */
     private int generation;
 
     private RegistrarState state = new RegistrarState.Unregistered();
@@ -143,10 +140,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
         return state.isRegistered() && session.handle().isPresent();
     }
 
-    /**
-     * Removes the registration and does not register again. The future completes when the removal has succeeded or
-     * failed.
-     */
+    /** Removes the registration permanently. The future completes normally even if the removal fails. */
     public CompletableFuture<Void> unregister() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         session.thread().execute(() -> {
@@ -209,7 +203,7 @@ public final class BrokerRegistrar implements ZkSession.Listener {
             boolean wasIdle = state.isIdle();
             state = state.checkRequested();
             if (wasIdle) {
-                // The sync is needed after a reconnect, when this server may lag behind the previous server.
+                // After a reconnect, the new ZooKeeper server may lag behind the previous one, so sync first.
                 var read = handle.sync(path()).thenCompose(synced -> znodes.read(handle, wanted.id()));
                 continueAfter(handle, read, found -> examine(handle, found));
             }

@@ -27,7 +27,7 @@ final class RegistrationZnodes {
     private final String parent;
     private final ProcessEvidence evidence;
 
-    /** Whether registrations get a tag. Only those of brokers do, unless ZooKeeper refuses the parent of the tags. */
+    /** Whether registrations get a tag. Only brokers' do, and only if the tags' parent znode can be created. */
     private boolean usesTags;
 
     /** The registration under an id, and the tags of that registration and of earlier registrations. */
@@ -54,8 +54,9 @@ final class RegistrationZnodes {
         }
 
         /**
-         * Returns the znode that holds the locks of the process behind {@code created}: the tag that was created with
-         * it, or else that znode itself.
+         * Returns the znode that stores the {@linkplain ProcessEvidence#locks locks} of the process that wrote
+         * {@code created}. That is the tag from the same transaction, or {@code created} itself if there is no such
+         * tag.
          */
         Znode withLocks(Znode created) {
             return tags.stream()

@@ -166,8 +166,8 @@ public final class BrokerAssembly {
     }
 
     /**
-     * The features are followed before the registration, so that each new session reads the features before this broker
-     * can lead.
+     * Starts to watch the finalized features. This precedes the registration, so that each new ZooKeeper session reads
+     * the features before this broker can lead.
      */
     private FeatureMirror followFeatures(ClusterConnection cluster) {
         FeatureMirror features =
@@ -184,7 +184,7 @@ public final class BrokerAssembly {
         return configuration;
     }
 
-    /** A controller-only node may be able to reach the brokers only on the control plane. */
+    /** Compares this node's clock with the brokers'. A controller-only node may reach only their control plane. */
     private void compareClocks(Member self) {
         OutgoingSecurity security = config.hasBrokerRole() ? self.outgoing() : self.control();
         PeerClocks peers = new PeerClocks(self.registration(), config.hasBrokerRole(), security, self.metadata());

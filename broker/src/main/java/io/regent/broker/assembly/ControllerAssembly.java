@@ -25,7 +25,7 @@ import org.apache.kafka.common.utils.Time;
 record ControllerAssembly(
         BrokerConfig config, ShutdownStack parts, Member self, Time clock, LocalControllerNode controller) {
 
-    /** The new controller reads the topics in the background, while the logs are opened. It is no candidate yet. */
+    /** Creates the controller, which reads the topics while the logs are opened, but joins no election yet. */
     static ControllerAssembly create(
             BrokerConfig config, ShutdownStack parts, Member self, Time clock, Consumer<String> fail) {
         LocalControllerNode controller = LocalControllerNode.create(
@@ -90,7 +90,7 @@ record ControllerAssembly(
                 () -> config.hasBrokerRole() || controller.isActive());
     }
 
-    /** Returns the codes of what keeps this node from taking over as the controller. */
+    /** Returns the codes of the health findings that keep this node from replacing a working controller. */
     List<String> takeoverObstacles() {
         return config.hasControllerRole() ? controller.fitnessErrors() : List.of(HealthReport.NO_CONTROLLER_ROLE);
     }

@@ -92,7 +92,7 @@ record CoordinatorAssembly(
                 timeOfDay,
                 context);
         parts.push("group coordinator", groups);
-        // Kafka's classes start the threads of the coordinator's events and of its timer.
+        // Kafka's classes start the coordinator's event and timer threads, so they are found and watched by name.
         EssentialThreads.current().watchStarted("group-coordinator-", () -> true);
         groups.start(initial::groupPartitions);
         replicas.leadershipListeners().add(new GroupLeadership(groups));

@@ -62,7 +62,7 @@ final class Monitoring {
         parts.push("count of findings", () -> group.removeMetric(GAUGE));
 
         HeapWatch heap = parts.keep("heap watch", new HeapWatch());
-        // Any client may request reports, so they share one measurement for a moment.
+        // Any client may request health reports, so the process's resource usage is measured at most once a second.
         this.usage = Suppliers.memoizeWithExpiration(() -> ProcessUsage.measure(heap), Duration.ofSeconds(1));
         findings.warningsFrom(this::processWarnings);
     }
@@ -89,7 +89,7 @@ final class Monitoring {
     }
 
     List<HealthFinding> processWarnings() {
-        // A thread that waits for a stalled disk may hold the kernel's lock on the memory mappings, which are counted.
+        // Counting the memory mappings needs a kernel lock, which a thread that waits for a stalled disk may hold.
         return storage.isStalled() ? List.of() : usage.get().warnings(self.name());
     }
 

@@ -63,7 +63,7 @@ record ReplicaAssembly(
         replicas.startup();
         parts.push("replicas", replicas);
         controller.onPeersChanged(replicas::peersChanged);
-        // The timer starts the thread that expires delayed requests.
+        // The thread that expires delayed requests is started by its timer, so it is found and watched by name.
         EssentialThreads.current().watchStarted("replica-delayed-", () -> true);
 
         findings.replicasFrom(() -> new HealthReport(false, replicas.writeObstacles(controller.suspected()))
@@ -135,7 +135,7 @@ record ReplicaAssembly(
         feeds.start(storage.scheduler());
     }
 
-    /** Reports an event of a log directory. The controller responds by sending the roles of all replicas again. */
+    /** Creates a log directory event in ZooKeeper, so that the controller sends this broker LeaderAndIsr again. */
     private void notifyController() {
         new LogDirFailureNotifier(self.cluster().session(), self.id()).announce();
     }

@@ -87,7 +87,7 @@ record ServingAssembly(
         }
     }
 
-    /** Returns the means by which a test can make the serving node hang or crash. */
+    /** Registers the node and starts to serve requests. With the result, a test can make the node hang or crash. */
     SimulatedFaults registerAndServe(
             RequestServer server,
             DynamicListeners listeners,
@@ -111,8 +111,8 @@ record ServingAssembly(
         listeners.advertise();
         // The registration must be removed before the listeners close, or peers declare this broker dead.
         parts.push("registration", self.registrar());
-        // Ending the record waits for ZooKeeper. If that wait followed the removal of the registration, the controller
-        // would have time to take its own partitions offline.
+        // At shutdown, stop the incident recorder before deregistering, because it waits for ZooKeeper. In the other
+        // order, that wait would give this node's controller time to take this broker's partitions offline.
         parts.push("record of incidents", controller::stopRecording);
         controller.start();
         server.serve(config.hasBrokerRole() ? router : new ControllerOnlyHandler(router, controller));
@@ -122,8 +122,8 @@ record ServingAssembly(
     }
 
     /**
-     * Two parts that started early must stop early too. The controller resigns first, so that another node takes over
-     * at once. Then the listeners close, before the parts that requests need.
+     * Moves the controller and the listeners forward in the shutdown order. The controller resigns first, so that
+     * another node takes over at once. Then the listeners close, before the parts that requests need.
      */
     private void orderShutdown(RequestServer server, LocalControllerNode controller, SimulatedFaults faults) {
         parts.moveToTop(server);

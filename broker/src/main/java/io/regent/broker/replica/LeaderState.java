@@ -29,11 +29,11 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
  *
  * <p>{@link Partition} owns it, and calls it under its lock as each method says. It sends nothing: {@link IsrProposals}
  * does. Each leader epoch has a new instance. Responses for an earlier epoch find their instance retired, and are
- * dropped. A change that breaks these rules takes the replica offline.
+ * dropped. Changing the ISR of a retired instance, or without the write lock, takes the replica offline.
  */
 public final class LeaderState implements WriteRefusal.Leader {
 
-    /** A member that has lagged for longer is no reason to keep a flapping follower out of the ISR. */
+    /** A follower that hangs repeatedly is kept out of the ISR only while enough members lag by at most this time. */
     private static final long KEEPS_UP_MS = 2_000;
 
     /** A follower that is short of disk space and has lagged for this long has stopped copying. */
@@ -42,7 +42,6 @@ public final class LeaderState implements WriteRefusal.Leader {
     /** How long a leader waits before it repeats a resignation that had no effect. */
     private static final long RESIGN_AGAIN_MS = 5_000;
 
-    /** How a leader epoch begins. */
     record Start(int leaderEpoch, long epochStartOffset, int partitionEpoch, Set<Integer> isr) {
         /**
          * Whether this epoch directly follows the given state's epoch. If not, another broker may have led in between,
@@ -128,9 +127,7 @@ public final class LeaderState implements WriteRefusal.Leader {
         return next;
     }
 
-    /**
-     * Under the write lock: continues on a copy of the log, in which the followers' offsets have other file positions.
-     */
+    /** Under the write lock: switches to a copy of the log, where the followers' offsets have other file positions. */
     void switchTo(PartitionLog copy) {
         checkChangeable();
         log = copy;
@@ -271,8 +268,8 @@ public final class LeaderState implements WriteRefusal.Leader {
     }
 
     /**
-     * The metadata alone does not show whether a member keeps up, since a suspected broker stays in it while it leads
-     * any partition.
+     * Whether an ISR member is alive and lags by at most {@link #KEEPS_UP_MS}. The lag is checked too, because the
+     * metadata lists a broker that is suspected of being dead as alive while it leads any partition.
      */
     private boolean keepsUp(int member) {
         return member == context.brokerId()
@@ -281,7 +278,7 @@ public final class LeaderState implements WriteRefusal.Leader {
                                 .isCaughtUp(log.logEndOffset(), context.time().milliseconds(), KEEPS_UP_MS));
     }
 
-    /** The members behind a network cut for which writes wait, if enough others have fetched since this time. */
+    /** Returns the unreachable ISR members that block writes, if enough others have fetched since {@code sinceMs}. */
     Set<Integer> cutOffMembers(UnreliablePeers peers, long sinceMs) {
         long endOffset = log.logEndOffset();
         return peers.removable(
@@ -292,7 +289,7 @@ public final class LeaderState implements WriteRefusal.Leader {
                 id -> follower(id).endOffsetValue() < endOffset && follower(id).lastRequestMs() < sinceMs);
     }
 
-    /** The members that lag for lack of disk space, if the others suffice. */
+    /** Returns the ISR members that lag for lack of disk space, if at least min.insync.replicas members have space. */
     Set<Integer> stoppedShortMembers() {
         return Set.copyOf(Sets.filter(isr.isr(), this::isStoppedAndSpare));
     }
@@ -319,7 +316,7 @@ public final class LeaderState implements WriteRefusal.Leader {
         return new ShortReplicas(Sets.filter(members, this::isShort), members.size(), minIsr());
     }
 
-    /** The members that would accept what this short leader refuses. Each has all records, even those with acks=1. */
+    /** Returns the ISR members that can replace a leader that lacks disk space. Each has space and the whole log. */
     Set<Integer> successors() {
         return isShort(context.brokerId()) && !shortReplicas().stopProducers()
                 ? Set.copyOf(Sets.filter(
@@ -333,7 +330,7 @@ public final class LeaderState implements WriteRefusal.Leader {
         return !retired && !isr.isInFlight() && context.time().milliseconds() >= nextResignationMs;
     }
 
-    /** Under the write lock: returns the change for a resignation, which keeps all members. */
+    /** Under the write lock: returns the proposal by which this leader resigns. It leaves the ISR as it is. */
     IsrState.Pending resign() {
         nextResignationMs = context.time().milliseconds() + RESIGN_AGAIN_MS;
         return new IsrState.Committed(isr.isr()).shrinkBy(Set.of());
@@ -375,7 +372,7 @@ public final class LeaderState implements WriteRefusal.Leader {
         }
     }
 
-    /** Clients of every age and the coordinators retry these errors, and know that nothing was appended. */
+    /** Returns an error that all client versions and the coordinators retry, knowing that nothing was appended. */
     ApiException errorFor(WriteRefusal refusal) {
         return switch (refusal) {
             case STALLED_DISK -> rejection("while its disk is stalled");
@@ -415,7 +412,7 @@ public final class LeaderState implements WriteRefusal.Leader {
         return fetch.offset().messageOffset != before.endOffsetValue();
     }
 
-    /** Whether the follower is in the ISR or proposed for it, and counts as caught up through this spell. */
+    /** Whether the follower is in the ISR or proposed for it, and its last recorded fetch began this idle period. */
     public boolean restsIn(int follower, IdleSpell spell) {
         FollowerState state = followers.get(follower);
         return state != null && state.idle() == spell && isr.maximalIsr().contains(follower);
@@ -441,7 +438,7 @@ public final class LeaderState implements WriteRefusal.Leader {
         return new CommitProgress(ledSince, log.highWatermark(), isr.isr().size(), minIsr());
     }
 
-    /** The lowest log start among the leader and its live followers: below it no one holds a record. */
+    /** Returns the lowest log start offset among the leader and its live followers. */
     public long lowWatermark() {
         long lowest = log.logStartOffset();
         for (Map.Entry<Integer, FollowerState> entry : followers.entrySet()) {

@@ -214,7 +214,7 @@ public final class Partition {
         return leader.map(state -> OptionalInt.of(state.ledSince())).orElseGet(OptionalInt::empty);
     }
 
-    /** @return false when there is no log to listen to */
+    /** Adds the listener and returns true, unless this replica has no open log. */
     public boolean addListener(PartitionListener listener) {
         return underRead(() -> {
             if (log.isPresent()) {
@@ -263,10 +263,10 @@ public final class Partition {
     }
 
     private void lead(PartitionLog own, LeaderAndIsrPartitionState state) {
-        // An epoch counts even if this log gets no records in it. After quick elections a follower may have records of
-        // such an epoch, and truncates correctly only if it learns where the epoch began (KIP-279).
+        // Record the epoch's start even if this log gets no records in it. After quick elections a follower may have
+        // records of such an epoch, and truncates correctly only if it learns where the epoch began (KIP-279).
         own.assignEpochStartOffset(state.leaderEpoch(), own.logEndOffset());
-        // An unclean election may choose a replica in the middle of its first copy.
+        // After an unclean election, the tombstone offsets learned from the old leader may lie beyond this log's end.
         own.tombstones().limitToEnd();
         var start = new LeaderState.Start(
                 state.leaderEpoch(), own.logEndOffset(), state.partitionEpoch(), ImmutableSet.copyOf(state.isr()));
@@ -328,7 +328,7 @@ public final class Partition {
     }
 
     /**
-     * Continues on a copy of the log, if {@code source} returns one. Nothing is appended, read or truncated meanwhile.
+     * Replaces the log with the copy that {@code source} returns, if any. Appends, reads and truncations wait.
      *
      * @return whether there was a copy
      */
@@ -380,7 +380,7 @@ public final class Partition {
      */
     public Appended appendAsLeader(
             MemoryRecords records, AppendOrigin origin, int requiredAcks, VerificationGuard guard) {
-        // This precedes the lock, for which a change of the role may wait behind a stalled append.
+        // Check for a stall before locking: a role change that waits behind a stalled append blocks the read lock.
         if (log.filter(own -> context.stalls().refusesWrites(own.logDir())).isPresent()) {
             throw leader.orElseThrow(this::notLeader).errorFor(WriteRefusal.STALLED_DISK);
         }
@@ -463,8 +463,8 @@ public final class Partition {
     }
 
     /**
-     * Proposes to remove followers from the ISR that are cut off and have not fetched since this time, if this broker
-     * leads.
+     * Proposes to remove from the ISR the followers that a network partition separates from this broker, and that have
+     * not fetched since {@code sinceMs}. Does nothing on a follower.
      */
     public void maybeRemoveCutOffFollowers(UnreliablePeers peers, long sinceMs) {
         leader.ifPresent(state -> isrChanges.maybeRemoveCutOff(state, peers, sinceMs));
@@ -474,7 +474,7 @@ public final class Partition {
      * Records whether a fetching follower's disk is short of space. A follower that has stopped copying still repeats
      * its fetch, so its removal needs no timer.
      *
-     * @return whether the follower is short, and the ISR cannot spare it
+     * @return whether the follower is an ISR member that lacks space, and fewer than min.insync.replicas have space
      */
     public boolean reportSpace(int follower, boolean isShort) {
         LeaderState state = leader.orElse(null);
@@ -490,17 +490,14 @@ public final class Partition {
                 && !state.shortReplicas().othersSuffice();
     }
 
-    /** Lets the members with disk space continue without the others, if this broker leads. */
+    /** On a leader, removes ISR members that lag for lack of disk space, and may resign if its own disk lacks it. */
     public void relieveShortage() {
         leader.ifPresent(isrChanges::relieveShortage);
-        // A follower that has stopped copying may have counted as about to join the ISR.
+        // A follower that was about to join the ISR no longer holds back the high watermark once it stops copying.
         maybeIncrementHighWatermark();
     }
 
-    /**
-     * Raises the high watermark if it may rise. A follower that held it back while about to join the ISR may be dead or
-     * hang by now.
-     */
+    /** Recomputes the high watermark, since a joining follower that held it back may have died or hung by now. */
     public void maybeIncrementHighWatermark() {
         if (underRead(() -> leader.map(LeaderState::maybeIncrementHighWatermark).orElse(false))) {
             completeRequests();
@@ -534,8 +531,9 @@ public final class Partition {
     }
 
     /**
-     * Runs work that only reads, and may wait for the disk. If the role changes meanwhile, its outcome is dropped, and
-     * it runs again under the lock, when the page cache has what it needs. The caller must not hold the lock.
+     * Runs read-only work that may wait for the disk. If the role or the log changes meanwhile, the work runs again
+     * under {@link #lock}, and then finds its data in the page cache. The caller must not hold that lock or
+     * {@link #files}.
      */
     public <T> T read(Supplier<T> work) {
         assert Invariant.holds(holdsNoLock(), "A read begins outside the partition's locks");
@@ -559,10 +557,7 @@ public final class Partition {
         return seen % 2 == 0 ? seen : underRead(changes::get);
     }
 
-    /**
-     * Whether the writes that are under way end within the timeout, so that a change of the role would not wait for
-     * them.
-     */
+    /** Waits for the running writes, which would delay a role change. Returns false after the timeout. */
     public boolean awaitWrites(long timeoutMs) {
         if (!Uninterruptibles.tryLockUninterruptibly(lock.writeLock(), Duration.ofMillis(timeoutMs))) {
             return false;
@@ -581,7 +576,7 @@ public final class Partition {
     }
 
     private <T> T underWrite(Supplier<T> work) {
-        // Under the read lock this thread would wait for itself. Under the write lock it would make the counter even.
+        // A nested call would deadlock under the read lock, or make the change counter even under the write lock.
         if (lock.getReadHoldCount() + lock.getWriteHoldCount() > 0) {
             String what = "a change of " + topicPartition + " would begin under the partition's lock";
             throw log.<RuntimeException>map(own -> own.store().violation(what))
@@ -590,7 +585,7 @@ public final class Partition {
         return under(lock.writeLock(), () -> {
             changes.incrementAndGet();
             try {
-                // A fetch that reads from now on waits for the change that follows.
+                // Fetch sessions can be invalidated before the change, because their next read waits for its end.
                 invalidateFetches();
                 return work.get();
             } finally {

@@ -86,7 +86,7 @@ public record WriteObstacles(
         return obstacle.kind().of(brokerId, count).withTopics(topics);
     }
 
-    /** These count even after another replica has taken over, because only an operator can end them. */
+    /** Reports replicas that a violated invariant took offline, even after a failover, since they need an operator. */
     private Stream<HealthFinding> violations() {
         long count = logs.allLogs().stream()
                 .filter(log -> log.store().hasViolation())
@@ -94,7 +94,7 @@ public record WriteObstacles(
         return count == 0 ? Stream.empty() : Stream.of(VIOLATED.of(brokerId, count));
     }
 
-    /** Only an operator can end these, so they count outside the ISR too. */
+    /** Reports replicas that are offline for their tiered storage, even outside the ISR: they need an operator. */
     private Stream<HealthFinding> tiered() {
         List<String> topics = logs.tiered().stream()
                 .filter(id -> metadata.current()
@@ -127,7 +127,7 @@ public record WriteObstacles(
     }
 
     private Optional<Obstacle> ofLeader(Partition partition, LeaderState leader) {
-        // A coordinator may use the reserve, so it fares like a producer only once the disk is full.
+        // Coordinators may use the reserved disk space, so their writes count as a producer's only on a full disk.
         boolean asProducer = !Topic.isInternal(partition.topicPartition().topic())
                 || leader.log().space().is(SpaceLevel.FULL);
         return switch (WriteRefusal.of(leader, asProducer, /* acksAll= */ true)) {
@@ -141,7 +141,7 @@ public record WriteObstacles(
         };
     }
 
-    /** A write that the leader has appended still waits for the members of the ISR. */
+    /** Returns what would keep a write from being committed after the leader has appended it. */
     private Optional<Obstacle> ofCommit(Partition partition, LeaderState leader) {
         if (partition.isUnderMinIsr()) {
             return Optional.of(Obstacle.UNDER_MIN_ISR);
@@ -151,7 +151,7 @@ public record WriteObstacles(
         return waits ? Optional.of(Obstacle.UNREACHED_MEMBER) : Optional.empty();
     }
 
-    /** A follower behind a cut in one direction may still fetch, so it counts only while it lacks records. */
+    /** Whether the member is unreachable. One that is cut off may still fetch, so it counts only while it lags. */
     private boolean isUnreached(int member, LeaderState leader) {
         FollowerState follower = leader.followers().getOrDefault(member, FollowerState.UNKNOWN);
         return suspected.contains(member)

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 final class ProducerStates {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerStates.class);
 
-    /** A log with so few producers is not what fills the heap, and keeps them even beyond the ceiling. */
+    /** A log may keep this many producers even beyond the budget's ceiling, since so few cannot fill the heap. */
     private static final int FEW_PRODUCERS = 16;
 
     /** A transaction is late if it is still open this long after the longest timeout. Kafka has the same margin. */
@@ -73,7 +73,7 @@ final class ProducerStates {
     private final UnstableTransactions transactions = new UnstableTransactions();
     private final Map<Long, Verification> verifications = new HashMap<>();
 
-    /** The budget's access. It is empty while the log loads, when only the loading thread may use the state. */
+    /** The view through which the budget uses this state. It is empty until the loading thread has finished. */
     private volatile Optional<Shared> shared = Optional.empty();
 
     private Phase phase = Phase.LOADING;
@@ -82,7 +82,7 @@ final class ProducerStates {
     /** The offset of the latest snapshot, or else the log start. Only a state beyond it needs a new snapshot. */
     private long savedUpTo;
 
-    /** The last offset of the producers that were forgotten as idle. A reload would bring them back. */
+    /** The highest offset written by a producer that was evicted as idle. A reload evicts again up to this offset. */
     private long forgottenUpTo = -1;
 
     /** The table size above which {@link #trim} runs. It rises, so that not every new producer causes a search. */
@@ -149,7 +149,7 @@ final class ProducerStates {
         return true;
     }
 
-    /** Follows the log start. The producers of the deleted records stay, since they may still retry. */
+    /** Applies a new log start offset. The producers of the deleted records stay, since they may still retry. */
     void startAt(long logStartOffset) {
         transactions.dropDecidedBelow(logStartOffset);
         endOffset = Math.max(endOffset, logStartOffset);
@@ -201,8 +201,8 @@ final class ProducerStates {
     }
 
     /**
-     * Estimates since when the loaded producers are idle, and removes the expired ones. No file stores that time. A
-     * producer counts as idle only as far as both its own timestamp and the time of the log's last write say so.
+     * Estimates when each loaded producer became idle, which no file stores, and removes the expired producers. The
+     * estimate is the later of the producer's last timestamp and the time of the log's last write.
      */
     void dateLoadedProducers(LogSegments segments, long nowMs) {
         if (table.size() == 0) {
@@ -213,7 +213,7 @@ final class ProducerStates {
         long nowNs = time.nanoseconds();
         table.forgettable().forEach(entry -> {
             long idleMs = Math.max(0, nowMs - Math.max(lastWriteMs, entry.lastTimestamp()));
-            // A nanosecond for each later offset keeps producers with the same estimate in the order of the log.
+            // Subtract a nanosecond per later offset, so that producers with equal estimates are evicted in log order.
             long laterOffsets = Math.min(endOffset - entry.lastDataOffset(), Integer.MAX_VALUE);
             entry.setIdleSince(nowNs - TimeUnit.MILLISECONDS.toNanos(idleMs) - laterOffsets);
         });
@@ -257,9 +257,7 @@ final class ProducerStates {
         transactions.decide(completed);
     }
 
-    /**
-     * Whether an open transaction should have timed out by {@code nowMs} of the monotonic clock. Any thread may ask.
-     */
+    /** Whether a transaction is open well past the maximum timeout. {@code nowMs} is monotonic. Thread-safe. */
     boolean hasLateTransaction(long nowMs) {
         return transactions.oldestMs(nowMs) > maxTransactionTimeoutMs + LATE_MARGIN_MS;
     }
@@ -276,7 +274,7 @@ final class ProducerStates {
         }
     }
 
-    /** Keeps only the newest producers if the log is beyond its share of the ceiling, and cannot slow them. */
+    /** Evicts the oldest producers of a log beyond its share of the budget's ceiling, unless the log is leading. */
     private void trim() {
         long most = Math.max(FEW_PRODUCERS, budget.mostPerLog());
         if (phase == Phase.LEADING || table.size() <= most) {
@@ -290,7 +288,7 @@ final class ProducerStates {
         long surplus = offsets.length - (most - most / 8);
         if (surplus > 0) {
             long lastOffset = offsets[(int) surplus - 1];
-            // While an old log is copied, none of its producers looks idle. Only timestamps show which are recent.
+            // A follower that copies old records sees no producer as idle, so use timestamps to find the recent ones.
             long lastMs = budget.hasRoomForRecent(table.size())
                     ? time.milliseconds() - ProducerBudget.RETRY_WINDOW.toMillis()
                     : Long.MAX_VALUE;
@@ -364,7 +362,7 @@ final class ProducerStates {
         return shared.map(open -> open.store.isReadable()).orElse(true);
     }
 
-    /** The budget's access to the state of an open log. Any thread may call it. */
+    /** The operations that the {@link ProducerBudget} performs on an open log. Any thread may call them. */
     final class Shared {
         private final Object lock;
         private final SegmentStore store;

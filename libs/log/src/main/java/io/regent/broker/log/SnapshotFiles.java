@@ -56,7 +56,7 @@ final class SnapshotFiles {
         return offsets.isEmpty() ? OptionalLong.empty() : OptionalLong.of(offsets.last());
     }
 
-    /** Writes a snapshot without flushing it. Returns false on a full disk, since the records can replace it. */
+    /** Writes a snapshot without flushing it. A full disk only returns false, since a replay can rebuild the state. */
     boolean write(long offset, Collection<ProducerStateEntry> producers) throws IOException {
         if (space.is(SpaceLevel.FULL)) {
             return false;

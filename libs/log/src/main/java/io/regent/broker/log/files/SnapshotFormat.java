@@ -51,7 +51,7 @@ public final class SnapshotFormat {
     /**
      * Passes each producer of the file to the consumer.
      *
-     * @throws CorruptSnapshotException if the file is damaged, and before the first producer is passed
+     * @throws CorruptSnapshotException if the file is damaged. The consumer has then received no producer
      */
     public static void read(File file, Consumer<ProducerStateEntry> consumer) throws IOException {
         try (FileChannel channel = FileChannel.open(file.toPath())) {

@@ -12,6 +12,7 @@ import io.regent.broker.api.txn.TxnOffsetCommitHandler;
 import io.regent.broker.config.KeysWithoutEffect;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.settings.GroupSettings;
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
@@ -20,7 +21,6 @@ import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.control.TestBroker;
 import io.regent.broker.standby.StandbyLogs;
 import io.regent.broker.txn.ProducerIds;
-import io.regent.common.ExpiryClock;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.StoredTopic;
 import java.io.IOException;
@@ -110,7 +110,7 @@ final class TransactionalBroker implements AutoCloseable {
                 standby,
                 metrics,
                 new MetricsRegistry(),
-                ExpiryClock.of(System::currentTimeMillis),
+                FakeClocks.of(System::currentTimeMillis),
                 new MetadataGroupContext(
                         new MetadataCache(),
                         new UnannouncedTopics(new MetadataCache(), List.of()),
@@ -128,7 +128,7 @@ final class TransactionalBroker implements AutoCloseable {
                         standby,
                         metadata,
                         groups.requests(),
-                        ExpiryClock.of(System::currentTimeMillis),
+                        FakeClocks.of(System::currentTimeMillis),
                         new ProducerIds(() -> CompletableFuture.completedFuture(new ProducerIds.Block(0, 999))),
                         topic -> CompletableFuture.completedFuture(inZooKeeper.getOrDefault(topic, 0))));
         transactions.start();

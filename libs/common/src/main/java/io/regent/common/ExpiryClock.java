@@ -1,6 +1,5 @@
 package io.regent.common;
 
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 
@@ -27,25 +26,6 @@ public interface ExpiryClock {
     /** Whether the clock has leapt ahead since the last sample, or a peer is needed and none has responded yet. */
     default boolean awaitsSample(boolean needsPeer) {
         return false;
-    }
-
-    /** Returns a clock that trusts a single source. */
-    static ExpiryClock of(LongSupplier nowMs) {
-        return of(nowMs, nowMs);
-    }
-
-    static ExpiryClock of(LongSupplier earlierMs, LongSupplier laterMs) {
-        return new ExpiryClock() {
-            @Override
-            public long earlierMs() {
-                return earlierMs.getAsLong();
-            }
-
-            @Override
-            public long laterMs() {
-                return laterMs.getAsLong();
-            }
-        };
     }
 
     /** Returns {@link #laterMs} in the form that Kafka's classes take. */

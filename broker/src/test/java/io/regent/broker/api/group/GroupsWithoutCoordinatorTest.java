@@ -11,12 +11,12 @@ import io.regent.broker.coordination.MetadataGroupContext;
 import io.regent.broker.group.LocalGroupCoordinator;
 import io.regent.broker.group.port.OffsetsTopic;
 import io.regent.broker.group.settings.GroupSettings;
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.Request;
 import io.regent.broker.standby.StandbyLogs;
-import io.regent.common.ExpiryClock;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.StoredTopic;
 import java.net.InetAddress;
@@ -104,7 +104,7 @@ class GroupsWithoutCoordinatorTest {
                 new StandbyLogs(partition -> Optional.empty(), 0, Time.SYSTEM),
                 new Metrics(),
                 new MetricsRegistry(),
-                ExpiryClock.of(System::currentTimeMillis),
+                FakeClocks.of(System::currentTimeMillis),
                 new MetadataGroupContext(
                         new MetadataCache(),
                         new UnannouncedTopics(new MetadataCache(), List.of()),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.cluster.VersionedConfig;
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
@@ -66,7 +67,12 @@ class TopicConfigFeedTest {
         scheduler.startup();
         BrokerConfig config =
                 BrokerConfig.fromMap(Map.of("zookeeper.connect", "127.0.0.1:2181", "log.dirs", dir.toString()));
-        logs = new LogManager(LogManagerSettings.from(config), Time.SYSTEM, scheduler, traffic);
+        logs = new LogManager(
+                LogManagerSettings.from(config),
+                Time.SYSTEM,
+                FakeClocks.of(Time.SYSTEM::milliseconds),
+                scheduler,
+                traffic);
         feed = new TopicConfigFeed(reader, reader, Runnable::run, () -> connected.getAsBoolean(), logs);
     }
 

@@ -3,6 +3,7 @@ package io.regent.broker.security.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.common.ExpiryClock;
@@ -29,7 +30,7 @@ class TokenRenewalTest {
     @Test
     void beforeTheClocksAreComparedATokenIsRenewedOnlyUntilItExpires() throws Exception {
         try (ZkFixture zk = new ZkFixture();
-                DelegationTokens tokens = start(zk, ExpiryClock.of(() -> 0, time::milliseconds))) {
+                DelegationTokens tokens = start(zk, FakeClocks.of(() -> 0, time::milliseconds))) {
             byte[] hmac = tokens.create(OWNER, OWNER, List.of(), -1).get().hmac();
             assertThat(tokens.renew(OWNER, hmac, PERIOD_MS).get()).isEqualTo(time.milliseconds() + PERIOD_MS);
 

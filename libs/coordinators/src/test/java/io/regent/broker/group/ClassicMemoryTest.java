@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.budget.StateBudget;
-import io.regent.common.ExpiryClock;
+import io.regent.broker.log.FakeClocks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -119,7 +119,7 @@ class ClassicMemoryTest {
                 LoggedPartitions.NO_STANDBY,
                 new Metrics(),
                 new MetricsRegistry(),
-                ExpiryClock.of(System::currentTimeMillis),
+                FakeClocks.of(System::currentTimeMillis),
                 new FakeTopics());
         coordinator.start(() -> 1);
         coordinator.onLeader(ID, 1);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.yammer.metrics.core.MetricsRegistry;
-import io.regent.common.ExpiryClock;
+import io.regent.broker.log.FakeClocks;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -406,7 +406,7 @@ class LocalGroupCoordinatorTest {
                 LoggedPartitions.NO_STANDBY,
                 new Metrics(),
                 new MetricsRegistry(),
-                ExpiryClock.of(System::currentTimeMillis),
+                FakeClocks.of(System::currentTimeMillis),
                 new FakeTopics());
         coordinator.start(() -> 2);
         for (String group : List.of("a", "b")) {
@@ -570,7 +570,7 @@ class LocalGroupCoordinatorTest {
                 LoggedPartitions.NO_STANDBY,
                 new Metrics(),
                 new MetricsRegistry(),
-                ExpiryClock.of(System::currentTimeMillis),
+                FakeClocks.of(System::currentTimeMillis),
                 new FakeTopics());
         coordinator.start(() -> 1);
         lead(1);
@@ -649,7 +649,7 @@ class LocalGroupCoordinatorTest {
                 LoggedPartitions.NO_STANDBY,
                 new Metrics(),
                 new MetricsRegistry(),
-                ExpiryClock.of(System::currentTimeMillis),
+                FakeClocks.of(System::currentTimeMillis),
                 topics);
         created.start(() -> partitionCount);
         return created;

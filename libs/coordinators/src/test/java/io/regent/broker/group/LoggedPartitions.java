@@ -4,6 +4,7 @@ import io.regent.broker.budget.StateBudget;
 import io.regent.broker.group.port.OffsetsTopic;
 import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.group.settings.GroupSettings;
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
@@ -54,7 +55,11 @@ final class LoggedPartitions implements OffsetsTopic, AutoCloseable {
     LoggedPartitions(Path dir, Map<String, String> settings) {
         scheduler.startup();
         logs = new LogManager(
-                LogManagerSettings.from(config(dir, 500, settings)), Time.SYSTEM, scheduler, new IgnoredRefusals());
+                LogManagerSettings.from(config(dir, 500, settings)),
+                Time.SYSTEM,
+                FakeClocks.of(Time.SYSTEM::milliseconds),
+                scheduler,
+                new IgnoredRefusals());
         logs.claim(1, "cluster");
         logs.startup(topic -> new Properties(), (logDir, partitions) -> {});
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.yammer.metrics.core.MetricsRegistry;
-import io.regent.common.ExpiryClock;
+import io.regent.broker.log.FakeClocks;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -177,7 +177,7 @@ class StaticMembersTest {
                 LoggedPartitions.NO_STANDBY,
                 new Metrics(),
                 new MetricsRegistry(),
-                ExpiryClock.of(System::currentTimeMillis),
+                FakeClocks.of(System::currentTimeMillis),
                 new FakeTopics());
         coordinator.start(() -> 1);
         partitions.lead(SteppedGroups.ID, ++epoch);

@@ -15,9 +15,9 @@ import io.regent.broker.group.records.GroupLog;
 import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.group.topics.GroupTopics;
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.PartitionLog;
-import io.regent.common.ExpiryClock;
 import io.regent.kafka4.common.Uuid;
 import io.regent.kafka4.common.message.JoinGroupRequestData;
 import io.regent.kafka4.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
@@ -118,7 +118,7 @@ public final class SteppedGroups implements AutoCloseable {
                 partitions,
                 new Events(),
                 new Timeouts(),
-                ExpiryClock.of(time::milliseconds, () -> time.milliseconds() + clockGapMs),
+                FakeClocks.of(time::milliseconds, () -> time.milliseconds() + clockGapMs),
                 new GroupMetrics(new MetricsRegistry(), metrics),
                 new RuntimeMetrics(metrics, time),
                 groupSettings,

@@ -1,5 +1,6 @@
 package io.regent.broker.standby;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
@@ -45,6 +46,7 @@ public final class StandbyFixture implements AutoCloseable {
         logs = new LogManager(
                 LogManagerSettings.from(new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, settings, false)),
                 time,
+                FakeClocks.of(time::milliseconds),
                 scheduler,
                 LogFixture.silent());
         logs.claim(1, "cluster");

@@ -1,7 +1,7 @@
 package io.regent.broker.txn;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.txn.StateLoader.Loaded;
-import io.regent.common.ExpiryClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -92,7 +92,7 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
                             return request.answer();
                         },
                         () -> producerIdBlock.thenApply(reserved -> producerIds++),
-                        ExpiryClock.of(() -> wallClockMs, () -> wallClockMs + clockGapMs),
+                        FakeClocks.of(() -> wallClockMs, () -> wallClockMs + clockGapMs),
                         () -> nowMs,
                         tasks::add));
     }

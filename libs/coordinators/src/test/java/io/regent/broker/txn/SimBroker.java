@@ -1,7 +1,7 @@
 package io.regent.broker.txn;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.txn.StateLoader.Loaded;
-import io.regent.common.ExpiryClock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ final class SimBroker implements StateLog, PartitionLeaders {
                         this,
                         this::sendMarkers,
                         () -> CompletableFuture.completedFuture(world.nextProducerId()),
-                        ExpiryClock.of(world.events::nowMs),
+                        FakeClocks.of(world.events::nowMs),
                         world.events::nowMs,
                         task -> run(ignored -> task.run())));
         wake();

@@ -305,7 +305,7 @@ public final class LogLoader {
     private void split(LogSegment overflowed) throws IOException {
         resumePoint = Optional.empty();
         indexEnds.clear();
-        deleteSnapshots(files.split(overflowed, dir, config).removed());
+        deleteSnapshots(files.split(overflowed, dir, config));
     }
 
     /** Opens the segments in ascending order, because a segment's transactions may depend on earlier segments. */

@@ -335,8 +335,7 @@ public final class LogMaintenance {
     public void split(LogSegment overflowed) throws IOException {
         synchronized (lock) {
             store.requireOpen();
-            deleteSnapshots(
-                    store.files().split(overflowed, store.dir(), store.config()).removed());
+            deleteSnapshots(store.files().split(overflowed, store.dir(), store.config()));
         }
     }
 

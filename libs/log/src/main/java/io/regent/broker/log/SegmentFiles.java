@@ -45,12 +45,6 @@ public final class SegmentFiles {
         this.segments = segments;
     }
 
-    /**
-     * The segments that a split removed and added. The original counts as removed only if no new segment has its base
-     * offset.
-     */
-    record Replaced(List<LogSegment> removed, List<LogSegment> added) {}
-
     static File[] list(File dir) throws IOException {
         File[] found = dir.listFiles(File::isFile);
         if (found == null) {
@@ -173,8 +167,12 @@ public final class SegmentFiles {
                 .toList();
     }
 
-    /** Splits a segment whose offsets do not fit 32 bits relative to its base (KAFKA-6264). */
-    Replaced split(LogSegment overflowed, File dir, LogConfig config) throws IOException {
+    /**
+     * Splits a segment whose offsets do not fit 32 bits relative to its base (KAFKA-6264).
+     *
+     * @return the removed segments, which include the original only if no new segment has its base offset
+     */
+    List<LogSegment> split(LogSegment overflowed, File dir, LogConfig config) throws IOException {
         LOG.info("Splitting segment {} because its offsets overflow its index", overflowed);
         List<LogSegment> parts = new ArrayList<>();
         try {
@@ -199,7 +197,7 @@ public final class SegmentFiles {
             discard(parts, e);
             throw e;
         }
-        return new Replaced(replace(parts, List.of(overflowed), dir, config.fileDeleteDelayMs), parts);
+        return replace(parts, List.of(overflowed), dir, config.fileDeleteDelayMs);
     }
 
     private static void discard(List<LogSegment> parts, Exception cause) {

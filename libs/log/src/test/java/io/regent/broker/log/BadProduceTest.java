@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.regent.broker.log.batch.AppendFailure;
-import io.regent.common.ExpiryClock;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -255,7 +254,7 @@ class BadProduceTest {
         LogEnvironment usual = new LogFixture(logDir).environment;
         LogEnvironment environment = new LogEnvironment(
                 clock,
-                ExpiryClock.of(clock::milliseconds),
+                FakeClocks.of(clock::milliseconds),
                 usual.scheduler(),
                 usual.failures(),
                 usual.maxTransactionTimeoutMs(),

@@ -1,6 +1,5 @@
 package io.regent.broker.log;
 
-import io.regent.common.ExpiryClock;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,7 +55,7 @@ public final class LogFixture {
         this.dir = logDir.resolve("orders-0").toFile();
         this.environment = new LogEnvironment(
                 time,
-                ExpiryClock.of(time::milliseconds),
+                FakeClocks.of(time::milliseconds),
                 scheduler,
                 failures,
                 900_000,

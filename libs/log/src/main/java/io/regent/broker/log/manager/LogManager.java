@@ -82,12 +82,6 @@ public final class LogManager implements AutoCloseable {
     private volatile long previousBrokerEpoch = RegistrationTag.UNCLEAN;
     private volatile LongSupplier brokerEpoch = () -> -1;
 
-    /** Creates a manager that has no second clock. */
-    public LogManager(
-            LogManagerSettings settings, Time time, Scheduler scheduler, LogValidator.MetricsRecorder refusals) {
-        this(settings, time, ExpiryClock.of(time::milliseconds), scheduler, refusals);
-    }
-
     /**
      * Locks the log directories.
      *

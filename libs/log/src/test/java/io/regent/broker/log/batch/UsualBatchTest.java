@@ -2,10 +2,10 @@ package io.regent.broker.log.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.batch.RandomBatches.Damage;
-import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
@@ -135,7 +135,7 @@ class UsualBatchTest {
                 .flatMap(checked -> UsualBatch.validate(checked, config, CLOCK.milliseconds())
                         .map(usual -> {
                             LogAppendInfo info = checked.info();
-                            usual.stamp(FIRST_OFFSET, EPOCH, ExpiryClock.of(CLOCK::milliseconds), info);
+                            usual.stamp(FIRST_OFFSET, EPOCH, FakeClocks.of(CLOCK::milliseconds), info);
                             return new Stored(
                                     checked.records().buffer(),
                                     info.lastOffset(),

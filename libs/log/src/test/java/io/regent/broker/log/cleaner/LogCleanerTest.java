@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
@@ -82,7 +83,7 @@ class LogCleanerTest {
         topicConfig.putIfAbsent("cleanup.policy", "compact");
         topicConfig.putIfAbsent("delete.retention.ms", Long.toString(DELETE_RETENTION_MS));
         topicConfig.putIfAbsent("min.cleanable.dirty.ratio", "0.1");
-        ExpiryClock clock = ExpiryClock.of(
+        ExpiryClock clock = FakeClocks.of(
                 () -> time.milliseconds() + Math.min(0, skewMs), () -> time.milliseconds() + Math.max(0, skewMs));
         manager = new LogManager(settings(), time, clock, scheduler, LogFixture.silent());
         manager.claim(1, "cluster-a");

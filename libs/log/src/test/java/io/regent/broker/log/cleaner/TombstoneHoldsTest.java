@@ -3,6 +3,7 @@ package io.regent.broker.log.cleaner;
 import static io.regent.broker.log.LogFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
@@ -88,6 +89,7 @@ class TombstoneHoldsTest {
             manager = new LogManager(
                     LogManagerSettings.from(new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, settings, false)),
                     time,
+                    FakeClocks.of(time::milliseconds),
                     new FakeScheduler(time),
                     LogFixture.silent());
             manager.claim(id, "cluster");

@@ -2,13 +2,13 @@ package io.regent.broker.log.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.PartitionLog;
-import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ class BackgroundFlushesTest {
     private final FakeScheduler scheduler = new FakeScheduler(time);
     private final LogEnvironment environment = new LogEnvironment(
             time,
-            ExpiryClock.of(time::milliseconds),
+            FakeClocks.of(time::milliseconds),
             scheduler,
             new LogDirFailureChannel(1),
             900_000,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.log.FailedDirs;
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
@@ -48,7 +49,12 @@ class DamagedLogTest {
     private void start() {
         Map<String, String> properties = Map.of("log.dirs", temp.toString(), "log.cleaner.enable", "false");
         AbstractConfig config = new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, properties, false);
-        manager = new LogManager(LogManagerSettings.from(config), time, new FakeScheduler(time), LogFixture.silent());
+        manager = new LogManager(
+                LogManagerSettings.from(config),
+                time,
+                FakeClocks.of(time::milliseconds),
+                new FakeScheduler(time),
+                LogFixture.silent());
         manager.claim(1, "cluster-a");
         manager.startup(topic -> new Properties(), failed);
     }

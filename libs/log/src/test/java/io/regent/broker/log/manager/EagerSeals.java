@@ -1,10 +1,10 @@
 package io.regent.broker.log.manager;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.LogFixture;
-import io.regent.common.ExpiryClock;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 
@@ -19,7 +19,7 @@ public final class EagerSeals {
         FakeScheduler scheduler = new FakeScheduler(time);
         LogEnvironment environment = new LogEnvironment(
                 time,
-                ExpiryClock.of(time::milliseconds),
+                FakeClocks.of(time::milliseconds),
                 scheduler,
                 new LogDirFailureChannel(1),
                 900_000,

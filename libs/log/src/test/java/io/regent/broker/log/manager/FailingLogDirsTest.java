@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.log.FailedDirs;
 import io.regent.broker.log.FailingSegment;
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
@@ -52,7 +53,12 @@ class FailingLogDirsTest {
         properties.put("log.dirs", temp.resolve("a") + "," + temp.resolve("b"));
         properties.put("log.cleaner.enable", "false");
         AbstractConfig config = new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, properties, false);
-        manager = new LogManager(LogManagerSettings.from(config), time, scheduler, LogFixture.silent());
+        manager = new LogManager(
+                LogManagerSettings.from(config),
+                time,
+                FakeClocks.of(time::milliseconds),
+                scheduler,
+                LogFixture.silent());
         manager.claim(1, "cluster-a");
         manager.startup(topic -> new Properties(), failed);
     }

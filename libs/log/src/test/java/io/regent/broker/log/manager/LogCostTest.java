@@ -10,13 +10,13 @@ import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.Costs;
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogEnvironment;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.PartitionLog;
-import io.regent.common.ExpiryClock;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -157,7 +157,7 @@ class LogCostTest {
     private void recover(File dir) {
         LogEnvironment environment = new LogEnvironment(
                 time,
-                ExpiryClock.of(time::milliseconds),
+                FakeClocks.of(time::milliseconds),
                 new FakeScheduler(time),
                 new LogDirFailureChannel(1),
                 900_000,

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.log.FailedDirs;
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
@@ -78,7 +79,12 @@ class LogManagerTest {
         properties.put("log.initial.task.delay.ms", "1000");
         properties.put("log.cleaner.enable", "false");
         AbstractConfig config = new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, properties, false);
-        LogManager manager = new LogManager(LogManagerSettings.from(config), time, scheduler, LogFixture.silent());
+        LogManager manager = new LogManager(
+                LogManagerSettings.from(config),
+                time,
+                FakeClocks.of(time::milliseconds),
+                scheduler,
+                LogFixture.silent());
         managers.add(manager);
         return manager;
     }

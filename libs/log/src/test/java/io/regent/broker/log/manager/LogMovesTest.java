@@ -5,6 +5,7 @@ import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
@@ -49,6 +50,7 @@ class LogMovesTest {
         manager = new LogManager(
                 LogManagerSettings.from(new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, properties, false)),
                 time,
+                FakeClocks.of(time::milliseconds),
                 scheduler,
                 LogFixture.silent());
         manager.claim(1, "cluster-a");

@@ -1,5 +1,6 @@
 package io.regent.broker.log.manager;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
@@ -43,6 +44,7 @@ final class ManagedLogs implements AutoCloseable {
         manager = new LogManager(
                 LogManagerSettings.from(new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, brokerConfig, false)),
                 time,
+                FakeClocks.of(time::milliseconds),
                 scheduler,
                 LogFixture.silent());
         manager.claim(1, "cluster-a");

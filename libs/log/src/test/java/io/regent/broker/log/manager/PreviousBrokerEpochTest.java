@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.log.FailedDirs;
 import io.regent.broker.log.FailingSegment;
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
@@ -76,7 +77,12 @@ class PreviousBrokerEpochTest {
         String paths = Stream.of(dirs).map(dir -> temp.resolve(dir).toString()).collect(Collectors.joining(","));
         Map<String, String> properties = Map.of("log.dirs", paths, "log.cleaner.enable", "false");
         AbstractConfig config = new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, properties, false);
-        manager = new LogManager(LogManagerSettings.from(config), time, new FakeScheduler(time), LogFixture.silent());
+        manager = new LogManager(
+                LogManagerSettings.from(config),
+                time,
+                FakeClocks.of(time::milliseconds),
+                new FakeScheduler(time),
+                LogFixture.silent());
         manager.claim(1, "cluster-a");
         manager.startup(topic -> new Properties(), new FailedDirs());
         return manager.previousBrokerEpoch();

@@ -2,6 +2,7 @@ package io.regent.broker.log.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.LogFixture;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -104,6 +105,7 @@ class RestartCostTest {
             LogManager manager = new LogManager(
                     LogManagerSettings.from(new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, config, false)),
                     Time.SYSTEM,
+                    FakeClocks.of(Time.SYSTEM::milliseconds),
                     scheduler,
                     LogFixture.silent());
             // A broker has started JMX before it opens its logs.

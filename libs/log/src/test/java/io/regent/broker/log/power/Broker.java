@@ -3,6 +3,7 @@ package io.regent.broker.log.power;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
@@ -58,6 +59,7 @@ final class Broker {
                         DEFAULTS.producers(),
                         DEFAULTS.cleaner()),
                 time,
+                FakeClocks.of(time::milliseconds),
                 scheduler,
                 LogFixture.silent());
         Logger loader = (Logger) LoggerFactory.getLogger(LogLoader.class);

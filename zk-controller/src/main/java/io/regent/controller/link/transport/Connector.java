@@ -3,11 +3,14 @@ package io.regent.controller.link.transport;
 import com.google.common.net.InetAddresses;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.DefaultChannelPromise;
 import io.netty.channel.EventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -17,6 +20,7 @@ import io.regent.common.net.Route;
 import io.regent.common.net.SetupTimeouts;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
+import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -179,14 +183,16 @@ public class Connector {
             Option<?>[] options) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
-                .channel(NioSocketChannel.class)
+                .channelFactory(this::newSocket)
                 .disableResolver()
                 .handler(pipeline(brokerId, endpoint, dialer, handler));
         for (Option<?> option : options) {
             option.applyTo(bootstrap);
         }
         ChannelFuture connecting = bootstrap.connect(endpoint.host(), endpoint.port());
-        if (connecting.channel().isOpen()) {
+        if (connecting.cause() instanceof ChannelException noSocket) {
+            connecting = failLater(loop, new IOException("this node cannot open a socket: " + noSocket.getCause()));
+        } else if (connecting.channel().isOpen()) {
             open.add(connecting.channel());
         }
         return connecting.addListener(done -> {
@@ -198,6 +204,22 @@ public class Connector {
                         new Obstacle(Obstacle.Cause.UNREACHABLE, done.cause().toString()));
             }
         });
+    }
+
+    /**
+     * Returns an attempt that fails on the event loop, like any other. Without a file descriptor, Netty's own attempt
+     * notifies its listeners on another thread, and has a channel that cannot be closed.
+     */
+    private static ChannelFuture failLater(EventLoop loop, IOException cause) {
+        var attempt = new DefaultChannelPromise(new EmbeddedChannel(), loop);
+        loop.execute(() -> {
+            var unused = attempt.setFailure(cause).channel().close();
+        });
+        return attempt;
+    }
+
+    Channel newSocket() {
+        return new NioSocketChannel();
     }
 
     /** Closes all connections of the calling event loop. */

@@ -3,6 +3,7 @@ package io.regent.it.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.cluster.NodeName;
@@ -44,6 +45,7 @@ class DrillIT {
     @Test
     void controllersKilledOneAfterTheOtherLoseAndDuplicateNothing(@TempDir Path directory) throws Exception {
         Path html = directory.resolve("report.html");
+        Path json = directory.resolve("figures.json");
         String report = PeerProcess.regent(
                 "drill",
                 "--kills",
@@ -52,13 +54,18 @@ class DrillIT {
                 "1",
                 "--transactions",
                 "--past=partitions=10,bytes=1MB,commits=600",
+                "--json=" + json,
                 "--html=" + html);
         assertThat(report)
                 .contains("a past of 10 partitions")
                 .containsPattern("Pause of commits, ms +[1-9]")
-                .containsPattern("Pause of transactions, ms +[1-9]")
-                .containsPattern("Offsets that went back +0")
-                .containsPattern("did not resume +0");
+                .containsPattern("Pause of transactions, ms +[1-9]");
+        assertThat(new ObjectMapper().readTree(json.toFile()).at("/applications/0/rounds"))
+                .hasSize(3)
+                .allSatisfy(round -> {
+                    assertThat(round.get("offsetsBack").asLong()).isZero();
+                    assertThat(round.get("resumed").asBoolean()).isTrue();
+                });
         assertThat(report).containsPattern("committed +[1-9]").containsPattern("aborted +[1-9]");
         assertThat(List.of(report, Files.readString(html)))
                 .allMatch(text -> text.contains("Each order was processed exactly once"));

@@ -4,6 +4,7 @@ import io.regent.cli.acl.AclCommand;
 import io.regent.cli.backup.BackupCommand;
 import io.regent.cli.check.CheckCommand;
 import io.regent.cli.cluster.ClusterCommand;
+import io.regent.cli.common.VersionLine;
 import io.regent.cli.completion.CompletionCommand;
 import io.regent.cli.config.ConfigCommand;
 import io.regent.cli.controller.ControllerCommand;
@@ -31,7 +32,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "regent",
         description = "A Kafka-compatible broker cluster with a ZooKeeper-elected controller.",
-        versionProvider = RegentCommand.Version.class)
+        versionProvider = VersionLine.class)
 final class RegentCommand implements Callable<Integer> {
     /** In the order of the help. The lab's commands follow, and then {@link #LAST}. */
     private static final List<Class<?>> FIRST = List.of(
@@ -149,17 +149,5 @@ final class RegentCommand implements Callable<Integer> {
         CommandSpec summary = CommandSpec.create().name(command.name()).aliases(command.aliases());
         summary.usageMessage().description(command.description()).hidden(command.hidden());
         return new CommandLine(summary);
-    }
-
-    /** Reads the version from the jar, where the build has written it with its commit. */
-    static final class Version implements IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            String regent = RegentCommand.class.getPackage().getImplementationVersion();
-            return new String[] {
-                "regent " + (regent == null ? "of unknown version" : regent) + ", Java "
-                        + System.getProperty("java.version")
-            };
-        }
     }
 }

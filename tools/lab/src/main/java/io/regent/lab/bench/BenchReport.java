@@ -37,7 +37,7 @@ final class BenchReport {
     /** @param results the first one is the baseline for the ratios */
     static Report of(BenchSettings settings, List<String> facts, List<ControllerTrial.Result> results) {
         List<Block> blocks = List.of(
-                medians(results),
+                medians(settings.rounds() == 1 ? "One round" : "Medians", results),
                 Table.of("ZooKeeper alone, in the run of", results, ControllerTrial.Result::name, BASELINE),
                 Table.of(CPU_HEADING, results, ControllerTrial.Result::name, cpuRows(results.getFirst())),
                 new Block.Lines(results.stream().map(BenchReport::conclusion).toList()));
@@ -53,13 +53,13 @@ final class BenchReport {
         return new Report("", blocks, fields);
     }
 
-    private static Table medians(List<ControllerTrial.Result> results) {
+    private static Table medians(String heading, List<ControllerTrial.Result> results) {
         List<ControllerFigure> shown = Stream.of(ControllerFigure.values())
                 .filter(figure -> !figure.isOptional()
                         || results.stream()
                                 .anyMatch(result -> !result.samples().of(figure).isEmpty()))
                 .toList();
-        Table table = Table.of("Medians", results, ControllerTrial.Result::name, rows(shown))
+        Table table = Table.of(heading, results, ControllerTrial.Result::name, rows(shown))
                 .withRatios(Table.Baseline.FIRST_SYSTEM);
         List<Cell> alone = shown.stream()
                 .map(figure -> zooKeeperAlone(figure, results.getFirst().baseline()))

@@ -4,6 +4,7 @@ import static io.regent.admin.common.CommandFailure.requireWithin;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.cli.common.UnitOptions;
+import io.regent.cli.common.VersionLine;
 import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.bench.broker.HarnessWarmUp;
 import io.regent.lab.node.KafkaJars;
@@ -160,6 +161,7 @@ public final class CompareControllerCommand implements Runnable {
         Map<String, NodeLauncher> systems = systems(out, settings, work);
         ClassArchive.prepare(out::println);
         List<String> facts = facts(settings);
+        out.println(VersionLine.text());
         facts.forEach(out::println);
         HarnessWarmUp.run(out::println);
         List<ControllerTrial.Result> results = new ArrayList<>();

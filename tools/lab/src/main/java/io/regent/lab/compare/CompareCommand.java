@@ -115,6 +115,7 @@ public final class CompareCommand implements Callable<Integer> {
         }
         List<SystemTrial> trials = trials(scenarios, out);
         ClassArchive.prepare(out::println);
+        out.println(invocation.version());
         out.println("On " + invocation.machine());
         Comparison comparison = new Comparison(run(trials, out), scenarios, rounds);
         Report report = ComparisonReport.of(comparison, invocation);

@@ -108,6 +108,7 @@ final class CompareGroupsCommand implements Runnable {
                 DrilledSystem.kafka(KafkaMode.kraft, kraftHome, "--kraft-home", out)
                         .withLogging());
         ClassArchive.prepare(out::println);
+        out.println(invocation.version());
         out.println("On " + invocation.machine());
         List<GroupsReport.Series> all = new ArrayList<>();
         all.addAll(measure(systems, new GroupCrowd.Shape("large", partitions, 1, members), out));

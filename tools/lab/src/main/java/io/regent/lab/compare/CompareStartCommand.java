@@ -3,6 +3,7 @@ package io.regent.lab.compare;
 import static io.regent.admin.common.CommandFailure.requireWithin;
 
 import io.regent.cli.common.UnitOptions;
+import io.regent.cli.common.VersionLine;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;
 import io.regent.lab.report.TextRenderer;
@@ -79,6 +80,7 @@ final class CompareStartCommand implements Runnable {
         List<ComparedSystem> systems = List.of(
                 new ComparedSystem("Regent", new RegentLauncher(BrokerJvm.regentsOwn())),
                 new ComparedSystem("Kafka " + kafka.version(), kafka));
+        out.println(VersionLine.text());
         out.println("Each broker alone: Regent with " + String.join(" ", BrokerJvm.regentsOwn()));
         out.println("Kafka with " + String.join(" ", BrokerJvm.KAFKAS_OWN));
         out.println(machine());

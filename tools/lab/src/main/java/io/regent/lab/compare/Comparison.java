@@ -95,12 +95,13 @@ record Comparison(List<SystemResult> systems, List<Scenario> scenarios, int roun
     }
 
     private static Row<SystemResult> row(String label, Function<SystemResult, Optional<String>> text) {
-        return new Row<>(
-                label,
-                system -> text.apply(system)
-                        .filter(found -> !found.isEmpty())
-                        .map(Cell::text)
-                        .orElse(Cell.NONE));
+        return new Row<SystemResult>(
+                        label,
+                        system -> text.apply(system)
+                                .filter(found -> !found.isEmpty())
+                                .map(Cell::text)
+                                .orElse(Cell.NONE))
+                .ifMeasured();
     }
 
     private static String joined(Collection<?> values) {

@@ -28,21 +28,6 @@ import java.util.stream.Stream;
 /** Builds the report of {@code regent compare}. Its JSON omits what was not measured. Pure. */
 final class ComparisonReport {
 
-    /** What a reader must know before drawing conclusions. */
-    private static final Block CAVEATS = new Block.Notes(
-            List.of(
-                    "Each cluster on this machine has three brokers with default settings, up to 1 GB of heap each and the JVM's quick compiler. Regent"
-                            + " starts from a class data archive; Apache Kafka starts without one, and without logging.",
-                    "Apache Kafka's waits are mostly timeouts. A lower zookeeper.session.timeout.ms or broker.session.timeout.ms shortens them, but"
-                            + " also turns shorter pauses into failures.",
-                    "Here the controller is always a broker that leads partitions, also in KRaft mode. For a cluster with dedicated controllers, the"
-                            + " relevant drill is the one that kills a leader.",
-                    "A machine that stays without power or network does not close its connections, so it corresponds to the hang, not the kill. The"
-                            + " drill power-cut is a kill too, whose connections close. The wait"
-                            + " after a hang is that of a client that switches to the new leaders immediately.",
-                    "The numbers of records do not measure throughput. A system that recovers sooner has a shorter run, and so gets fewer records.",
-                    "Twelve partitions do not show how takeover time grows with the cluster, which is where KRaft improves most on ZooKeeper mode."));
-
     private ComparisonReport() {}
 
     static Report of(Comparison comparison, Invocation invocation) {
@@ -54,7 +39,7 @@ final class ComparisonReport {
                 headline(comparison, rounds),
                 Block.drawn("waits", "The longest wait for a write", () -> waitCharts(comparison)),
                 Block.drawn("footprint", "Startup and memory", () -> footprintCharts(systems)),
-                Block.section("caveats", "How to read the figures (" + rounds + ")", CAVEATS),
+                Block.section("caveats", "How to read the figures (" + rounds + ")", caveats(comparison)),
                 Block.section("elections", "How the controller is elected and replaced", elections(systems)),
                 Block.section("metadata", "What is stored where", comparison.metadata()),
                 new Block.Section("figures", "Figures", comparison.figures())));
@@ -70,6 +55,36 @@ final class ComparisonReport {
                 .with("passed", comparison.passed())
                 .with("systems", systems.stream().map(ComparisonReport::fields).toList());
         return new Report("What would KRaft change?", List.copyOf(blocks), fields);
+    }
+
+    /** What a reader must know before drawing conclusions from the systems and the drills that ran. */
+    private static Block caveats(Comparison comparison) {
+        boolean hasKafka = comparison.systems().stream().anyMatch(system -> system.election() != ElectionMethod.REGENT);
+        List<String> notes = new ArrayList<>();
+        notes.add("Each cluster on this machine has three brokers with default settings, up to 1 GB of heap each and"
+                + " the JVM's quick compiler. Regent starts from a class data archive"
+                + (hasKafka ? "; Apache Kafka starts without one, and without logging." : "."));
+        if (hasKafka) {
+            notes.add("Apache Kafka's waits are mostly timeouts. A lower zookeeper.session.timeout.ms or"
+                    + " broker.session.timeout.ms shortens them, but also turns shorter pauses into failures.");
+        }
+        notes.add("Here the controller is always a broker that leads partitions, also in KRaft mode. For a cluster"
+                + " with dedicated controllers, the relevant drill is the one that kills a leader.");
+        notes.add(
+                "A kill closes the broker's connections. A lost machine does not, so it corresponds to the drill hang.");
+        if (comparison.scenarios().contains(Scenario.HANG)) {
+            notes.add("The wait after a hang is that of a client that switches to the new leaders immediately.");
+        }
+        if (comparison.scenarios().contains(Scenario.POWER_CUT)) {
+            notes.add("The drill power-cut is a kill too, whose connections close.");
+        }
+        if (comparison.systems().size() > 1) {
+            notes.add("The numbers of records do not measure throughput. A system that recovers sooner has a shorter"
+                    + " run, and so gets fewer records.");
+        }
+        notes.add("Twelve partitions do not show how takeover time grows with the cluster, which is where KRaft"
+                + " improves most on ZooKeeper mode.");
+        return new Block.Notes(List.copyOf(notes));
     }
 
     private static Block headline(Comparison comparison, String rounds) {

@@ -51,7 +51,12 @@ final class GroupsReport {
                 .forEach((shape, systems) -> blocks.add(Block.section(
                         shape.topic(),
                         title(shape),
-                        Table.of("Median (min to max)", List.copyOf(systems), Series::system, rows)
+                        Table.of(
+                                        Cell.spreadHeading(
+                                                all.getFirst().rounds().size()),
+                                        List.copyOf(systems),
+                                        Series::system,
+                                        rows)
                                 .withRatios(Table.Baseline.OTHER_SYSTEM))));
         return new Report(
                 "Consumer groups",

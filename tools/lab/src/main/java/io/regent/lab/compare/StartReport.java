@@ -26,8 +26,11 @@ final class StartReport {
      * @param idle how long a broker idled before its memory was read
      */
     static Report of(SequencedMap<String, List<Measurement>> starts, int partitions, Duration idle) {
+        int rounds = (int) starts.firstEntry().getValue().stream()
+                .filter(start -> start.kind() == Measurement.Kind.EMPTY)
+                .count();
         return Report.ofText(
-                new Block.Lines(List.of("Median (min to max)")),
+                new Block.Lines(List.of(Cell.spreadHeading(rounds))),
                 table("Empty log directory", Measurement.Kind.EMPTY, starts, idle),
                 table("Restart with " + partitions + " partitions", Measurement.Kind.WITH_TOPIC, starts, idle));
     }

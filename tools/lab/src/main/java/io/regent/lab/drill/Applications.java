@@ -16,6 +16,7 @@ import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.system.ClusterUnderTest;
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.report.Numbers;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,7 @@ final class Applications implements AutoCloseable {
 
     void start() {
         for (Application application : all) {
-            view.println("Application: " + application.description());
+            view.paragraph("Application: " + application.description());
             application.start(cluster.clients());
         }
         if (!awaitWorkAfter(System.nanoTime(), waiter.timeoutMs())) {
@@ -134,14 +135,17 @@ final class Applications implements AutoCloseable {
                 .forEach(application -> application.endPhase(Phase.FAILOVER));
     }
 
-    void endRound(RoundResult result) {
+    /** Returns a sentence with the pauses of each application. */
+    List<String> endRound(RoundResult result) {
         long now = System.nanoTime();
         all.forEach(Application::requestOffsetCheck);
         awaitWorkAfter(now, result.recovered() ? waiter.timeoutMs() : Math.min(HOLD_MS, waiter.timeoutMs()));
+        List<String> pauses = new ArrayList<>();
         for (Application application : all) {
             ApplicationResult.Round round = application.endRound(result.fault(), application.workedAfter(now));
-            view.println(ApplicationReport.line(application.profile(), round));
+            pauses.add(ApplicationReport.line(application.profile(), round));
         }
+        return pauses;
     }
 
     private boolean awaitWorkAfter(long nanos, long timeoutMs) {

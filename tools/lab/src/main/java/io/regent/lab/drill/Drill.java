@@ -105,8 +105,8 @@ public final class Drill {
         hasTopics = true;
         view.println("Topic " + workload.topic() + ": " + Units.count(workload.partitions(), "partition") + ", "
                 + Units.count(workload.replicationFactor(), "replica") + ", min.insync.replicas "
-                + workload.minInsyncReplicas()
-                + "; " + workload.recordsPerSecond() + " records/s with acks=all, idempotent");
+                + workload.minInsyncReplicas());
+        view.println("Load: " + workload.recordsPerSecond() + " records/s with acks=all, idempotent");
         WriteLedger ledger = new WriteLedger(workload.partitions());
         try (ClusterObserver observer = new ClusterObserver(cluster.clients(), cluster.voters(), workload.topic());
                 ControllerWatch watch = cluster.zooKeeper()
@@ -189,20 +189,22 @@ public final class Drill {
     }
 
     private void startTransfers(TransferLoad transfers) {
-        view.println("Transactions: " + TransferLoad.DESCRIPTION);
+        view.paragraph("Transactions: " + TransferLoad.DESCRIPTION);
         transfers.start(waiter::await);
     }
 
     private void startGroups(DrilledGroups groups) {
-        view.println("Groups: " + DrilledGroups.DESCRIPTION);
+        view.paragraph("Groups: " + DrilledGroups.DESCRIPTION);
         groups.start(waiter::await);
     }
 
     private GroupVerdict checkGroups(DrilledGroups groups) {
         GroupVerdict verdict = groups.check(waiter::await);
-        view.println("");
-        view.println("Groups, after " + Units.count(verdict.get(AuditFigure.COORDINATOR_CHANGES), "change")
-                + " of the coordinator: " + verdict.text());
+        if (plan.rounds() > 1 || !verdict.passed()) {
+            view.println("");
+            view.println("Groups, after " + Units.count(verdict.get(AuditFigure.COORDINATOR_CHANGES), "change")
+                    + " of the coordinator: " + verdict.text());
+        }
         return verdict;
     }
 
@@ -231,7 +233,10 @@ public final class Drill {
             DrillRound round = announce(context, step, number, before, controller, casualties);
             result = recovered ? round.finish(round.failOver()) : round.givenUp();
         }
-        applications.endRound(result);
+        List<String> pauses = applications.endRound(result);
+        if (plan.rounds() > 1) {
+            pauses.forEach(view::paragraph);
+        }
         waiter.sleep(QUIET_MS);
         if (site.isPresent() && result.recovered()) {
             context.controllerWatch()
@@ -285,7 +290,7 @@ public final class Drill {
                 context.workload().minInsyncReplicas());
         DrillRound round = new DrillRound(context, step, number, atFault, controller, casualties, rules);
         view.round(round.title());
-        view.println(round.expectation());
+        view.paragraph(round.expectation());
         view.println("");
         return round;
     }
@@ -379,8 +384,11 @@ public final class Drill {
             Optional<TransferLoad> transfers,
             Optional<GroupVerdict> groups,
             List<RoundResult> rounds) {
-        view.println("");
-        view.println("Reading all records back");
+        // After one successful round, the reading is too short to need an announcement.
+        if (rounds.size() > 1 || !rounds.getLast().recovered()) {
+            view.println("");
+            view.println("Reading all records back");
+        }
         applications.close();
         load.finish();
         view.load(null);

@@ -16,6 +16,7 @@ import io.regent.lab.drill.system.DrilledSystem;
 import io.regent.lab.drill.system.ExternalCluster;
 import io.regent.lab.drill.system.KafkaMode;
 import io.regent.lab.report.Invocation;
+import io.regent.lab.report.Report;
 import io.regent.lab.report.ReportFiles;
 import io.regent.local.cluster.SettingsCheck;
 import io.regent.local.node.ClassArchive;
@@ -187,14 +188,16 @@ public final class DrillCommand implements Callable<Integer> {
 
     private int run(DrillPlan plan, Optional<ClusterShape> shape, Invocation invocation, PrintWriter out) {
         DrillWorkload workload = options.workload(plan);
+        out.println(invocation.version());
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = cluster(shape, view, out)) {
             Drill drill = new Drill(cluster, workload, plan, options.applications(plan), view);
             Runnable tidy = bootstrap != null && !options.keep() ? drill::deleteTopics : () -> {};
             try (CleanUp topics = new CleanUp("drill-topics", tidy)) {
                 DrillResult result = drill.run();
-                view.finished(result);
-                files.write(DrillReport.of(result), invocation);
+                Report report = DrillReport.of(result);
+                view.finished(report, result.passed());
+                files.write(report, invocation);
                 return result.passed() ? 0 : 1;
             }
         }
@@ -347,8 +350,7 @@ public final class DrillCommand implements Callable<Integer> {
             throw new CommandFailure(
                     "--kafka-home, --mode, --override and --zookeepers cannot be used with --bootstrap");
         }
-        int rounds = plan.steps().stream().mapToInt(DrillStep::rounds).sum();
-        if (kills && rounds > 1 && restartCommand == null) {
+        if (kills && plan.rounds() > 1 && restartCommand == null) {
             throw new CommandFailure(
                     "--kills above 1 requires --restart-command: otherwise the cluster runs out of brokers");
         }

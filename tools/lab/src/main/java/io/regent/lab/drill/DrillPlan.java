@@ -15,6 +15,11 @@ public record DrillPlan(List<DrillStep> steps, long timeoutMs) {
         return new DrillPlan(steps.stream().map(DrillStep::withFailingDisks).toList(), timeoutMs);
     }
 
+    /** The number of rounds of all steps. */
+    int rounds() {
+        return steps.stream().mapToInt(DrillStep::rounds).sum();
+    }
+
     /** Such as "kill (3 times), stop". */
     String summary() {
         return steps.stream()

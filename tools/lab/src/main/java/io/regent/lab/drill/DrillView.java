@@ -2,8 +2,9 @@ package io.regent.lab.drill;
 
 import io.regent.admin.common.Home;
 import io.regent.lab.drill.load.WriteLedger;
-import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.TimelineEvent;
+import io.regent.lab.report.Report;
+import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 
 /**
@@ -20,6 +21,11 @@ interface DrillView extends AutoCloseable {
     /** Prints one line. */
     void println(String line);
 
+    /** Prints a sentence on as many lines as it needs. */
+    default void paragraph(String text) {
+        TextRenderer.wrapped(text).forEach(this::println);
+    }
+
     /** Prints the heading of a round. */
     void round(String title);
 
@@ -32,8 +38,8 @@ interface DrillView extends AutoCloseable {
     /** Called repeatedly while the drill waits, to update the view. */
     void tick();
 
-    /** Prints the results. */
-    void finished(DrillResult result);
+    /** Prints the results, whose last line is the conclusion. */
+    void finished(Report report, boolean passed);
 
     /** Restores the terminal. */
     @Override

@@ -1,5 +1,6 @@
 package io.regent.lab.drill;
 
+import io.regent.lab.drill.report.DrillReport;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.FailoverReport;
 import io.regent.lab.drill.report.FailoverResult;
@@ -85,6 +86,7 @@ public final class FailoverCommand implements Callable<Integer> {
             results.add(new FailoverResult(system.name(), drilled(system, plan, shape, out)));
             out.println();
         }
+        out.println(invocation.version());
         out.println("On " + invocation.machine());
         Report report = FailoverReport.of(results);
         TextRenderer.lines(report).forEach(out::println);
@@ -97,7 +99,7 @@ public final class FailoverCommand implements Callable<Integer> {
                 ClusterUnderTest cluster = system.start(shape, view::println)) {
             DrillResult result =
                     new Drill(cluster, options.workload(plan), plan, options.applications(plan), view).run();
-            view.finished(result);
+            view.finished(DrillReport.outcome(result), result.passed());
             return result;
         }
     }

@@ -1,7 +1,7 @@
 package io.regent.lab.drill;
 
-import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.TimelineEvent;
+import io.regent.lab.report.Report;
 import java.util.function.Consumer;
 
 /** Passes on the heading of each round and shows nothing, for a command that reports progress and results itself. */
@@ -24,7 +24,7 @@ record HeadingsView(Consumer<String> headings) implements DrillView {
     public void tick() {}
 
     @Override
-    public void finished(DrillResult result) {}
+    public void finished(Report report, boolean passed) {}
 
     @Override
     public void close() {}

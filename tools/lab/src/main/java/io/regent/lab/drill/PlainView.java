@@ -1,9 +1,8 @@
 package io.regent.lab.drill;
 
-import io.regent.lab.drill.report.DrillReport;
-import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.DrillText;
 import io.regent.lab.drill.report.TimelineEvent;
+import io.regent.lab.report.Report;
 import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 
@@ -22,8 +21,7 @@ record PlainView(PrintWriter out) implements DrillView {
     @Override
     public void round(String title) {
         println("");
-        println(title);
-        println("");
+        paragraph(title);
     }
 
     @Override
@@ -42,9 +40,9 @@ record PlainView(PrintWriter out) implements DrillView {
     }
 
     @Override
-    public void finished(DrillResult result) {
+    public void finished(Report report, boolean passed) {
         println("");
-        TextRenderer.lines(DrillReport.of(result)).forEach(this::println);
+        TextRenderer.lines(report).forEach(this::println);
     }
 
     @Override

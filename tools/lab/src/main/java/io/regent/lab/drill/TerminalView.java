@@ -2,10 +2,9 @@ package io.regent.lab.drill;
 
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.PartitionLedger;
-import io.regent.lab.drill.report.DrillReport;
-import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.report.DrillText;
 import io.regent.lab.drill.report.TimelineEvent;
+import io.regent.lab.report.Report;
 import io.regent.lab.report.TextRenderer;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -56,8 +55,7 @@ final class TerminalView implements DrillView {
     @Override
     public void round(String title) {
         println("");
-        println(BOLD + title + RESET);
-        println("");
+        TextRenderer.wrapped(title).forEach(line -> println(BOLD + line + RESET));
     }
 
     @Override
@@ -89,12 +87,12 @@ final class TerminalView implements DrillView {
     }
 
     @Override
-    public void finished(DrillResult result) {
+    public void finished(Report report, boolean passed) {
         status = null;
         erase();
         out.println();
-        String colour = result.passed() ? GREEN : RED;
-        List<String> lines = TextRenderer.lines(DrillReport.of(result));
+        String colour = passed ? GREEN : RED;
+        List<String> lines = TextRenderer.lines(report);
         lines.subList(0, lines.size() - 1).forEach(out::println);
         out.println(BOLD + colour + lines.get(lines.size() - 1) + RESET);
     }

@@ -51,6 +51,11 @@ public record Cell(String text, Optional<?> value, OptionalDouble median, String
                 median.isEmpty() ? NONE.text : unit.apply(median.getAsDouble()), Optional.of(samples), median, "");
     }
 
+    /** The heading for cells of {@link #spread} that have a sample from each of so many rounds. */
+    public static String spreadHeading(int rounds) {
+        return rounds == 1 ? "One round" : "Median (min to max)";
+    }
+
     /** The median, followed by the minimum and the maximum if there are several samples: "900 (800 to 1,000)". */
     public static Cell spread(List<? extends Number> samples) {
         var all = samples.stream().mapToDouble(Number::doubleValue).summaryStatistics();

@@ -55,14 +55,14 @@ public final class HtmlRenderer {
             case Block.Section section ->
                 tag("section", tag("h2", section.heading()), html(section.blocks()))
                         .with("id", section.id());
-            case Block.Notes notes -> tag("ul", each("li", notes.items()));
+            case Block.Notes notes -> notes.items().isEmpty() ? "" : tag("ul", each("li", notes.items()));
             case Block.Cards cards ->
                 tag(
                         "div.cards.texts",
                         cards.cards().stream().map(HtmlRenderer::card).toList());
             case Block.Drawing drawing -> drawing.html().get();
             case Block.Lines ignored -> "";
-            case Table table -> table(table);
+            case Table table -> table.rows().isEmpty() ? "" : table(table);
         };
     }
 

@@ -2,11 +2,11 @@ package io.regent.lab.report;
 
 import io.regent.admin.common.Home;
 import io.regent.admin.common.Shell;
+import io.regent.cli.common.VersionLine;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * How, when and where a command was run.
  *
  * @param command quoted for a shell
- * @param version of Regent
+ * @param version as {@code regent --version} prints it
  */
 public record Invocation(String command, Instant started, String machine, String version) {
     public static final List<Row<Invocation>> ROWS = List.of(
@@ -37,7 +37,7 @@ public record Invocation(String command, Instant started, String machine, String
                 Instant.now().truncatedTo(ChronoUnit.SECONDS),
                 system.getAvailableProcessors() + " cores, " + system.getName() + " " + system.getVersion() + ", JDK "
                         + Runtime.version(),
-                Objects.requireNonNullElse(Invocation.class.getPackage().getImplementationVersion(), "unknown"));
+                VersionLine.text());
     }
 
     private static Row<Invocation> row(String key, String label, Function<Invocation, String> text) {

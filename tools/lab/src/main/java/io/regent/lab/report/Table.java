@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Figures of one or several systems. The first cell of each row is its label.
+ * Figures of one or several systems. The first cell of each row is its label. A table without rows is not shown.
  *
  * @param headings the column headings; empty for a table of one system
  */
@@ -33,6 +33,7 @@ public record Table(List<String> headings, List<List<Cell>> rows) implements Blo
 
     private static <S> List<List<Cell>> cells(List<S> systems, List<Row<S>> rows) {
         return rows.stream()
+                .filter(row -> systems.stream().anyMatch(row.applies()))
                 .map(row -> Stream.concat(
                                 Stream.of(Cell.text(row.label())),
                                 systems.stream().map(row.cell()))

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /** Writes a report for a terminal, with an empty line between its blocks. Pure. */
 public final class TextRenderer {
 
-    /** Wraps a paragraph at the width of a table of three systems. */
-    private static final Pattern LINE = Pattern.compile("\\S.{0,95}(?= |$)");
+    /** A line that fits 100 columns with its indentation, or else one long word. */
+    private static final Pattern LINE = Pattern.compile("\\S.{0,97}(?= |$)|\\S+");
 
     private TextRenderer() {}
 
@@ -32,7 +32,7 @@ public final class TextRenderer {
             case Block.Notes notes -> bullets(notes.items());
             case Block.Cards cards ->
                 separated(cards.cards().stream().map(card -> headed(card.heading(), bullets(card.paragraphs()))));
-            case Table table -> table(table, siblings);
+            case Table table -> table.rows().isEmpty() ? List.of() : table(table, siblings);
         };
     }
 
@@ -48,8 +48,15 @@ public final class TextRenderer {
 
     private static List<String> bullets(List<String> paragraphs) {
         return paragraphs.stream()
-                .flatMap(text -> LINE.matcher(text).results())
-                .map(line -> (line.start() == 0 ? "- " : "  ") + line.group())
+                .flatMap(text -> wrapped("- " + text).stream())
+                .toList();
+    }
+
+    /** Breaks a paragraph into lines, and indents all but the first. */
+    public static List<String> wrapped(String paragraph) {
+        return LINE.matcher(paragraph)
+                .results()
+                .map(line -> (line.start() == 0 ? "" : "  ") + line.group())
                 .toList();
     }
 

@@ -5,6 +5,7 @@ import static io.regent.admin.common.CommandFailure.requireWithin;
 import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
 import io.regent.cli.common.UnitOptions;
+import io.regent.cli.common.VersionLine;
 import io.regent.lab.drill.SystemOptions;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.DrilledSystem;
@@ -280,6 +281,7 @@ public final class TrafficCommand implements Callable<Integer> {
             systems.add(new OnZooKeeper("Kafka " + kafka.version(), kafka));
         }
         ClassArchive.prepare(out::println);
+        out.println(VersionLine.text());
         return systems;
     }
 

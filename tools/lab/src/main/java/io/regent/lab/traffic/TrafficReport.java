@@ -20,7 +20,8 @@ final class TrafficReport {
         List<Row<String>> rows = Stream.of(TrafficFigure.values())
                 .map(figure -> new Row<String>(figure.label(), system -> cell(rounds.get(system), figure)))
                 .toList();
-        Table table = Table.of("Median (min to max)", List.copyOf(rounds.keySet()), name -> name, rows);
+        String heading = Cell.spreadHeading(rounds.firstEntry().getValue().size());
+        Table table = Table.of(heading, List.copyOf(rounds.keySet()), name -> name, rows);
         return Report.ofText(table.withRatios(Table.Baseline.FIRST_SYSTEM));
     }
 

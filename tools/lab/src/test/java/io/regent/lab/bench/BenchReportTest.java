@@ -29,7 +29,7 @@ class BenchReportTest {
     void figuresStandBesideEachOtherWithTheirRatioAndWhatZooKeeperTakesAlone() {
         assertThat(cells(result("Regent", 1, RIGHT), result("Kafka", 40, RIGHT)))
                 .containsSubsequence(
-                        "Medians|Regent|Kafka|Ratio|ZooKeeper alone",
+                        "One round|Regent|Kafka|Ratio|ZooKeeper alone",
                         "all brokers know every partition|900 ms|36.0 s|40.0|250 ms",
                         "Resident memory after a takeover|100 MB|4,000 MB|40.0",
                         "One AlterPartition: response received|-|-",
@@ -40,7 +40,7 @@ class BenchReportTest {
 
     @Test
     void oneAloneHasNoRatio() {
-        assertThat(cells(result("Regent", 1, RIGHT))).startsWith("Medians|Regent|ZooKeeper alone");
+        assertThat(cells(result("Regent", 1, RIGHT))).startsWith("One round|Regent|ZooKeeper alone");
     }
 
     @Test

@@ -81,6 +81,18 @@ class ComparisonTest {
     }
 
     @Test
+    void notesAndRowsAppearOnlyForTheDrillsAndSystemsThatRan() {
+        SystemResult kraft = SampleComparison.system("KRaft", ElectionMethod.KRAFT, 250, 0);
+        String[] optional = {"power-cut", "after a hang", "Voters", "mostly timeouts"};
+
+        assertThat(String.join(" ", cells(new Comparison(List.of(REGENT), List.of(Scenario.CONTROLLER_KILLED), 1))))
+                .doesNotContain(optional)
+                .doesNotContain("power cut", "median");
+        assertThat(String.join(" ", cells(new Comparison(List.of(REGENT, kraft), List.of(Scenario.values()), 1))))
+                .contains(optional);
+    }
+
+    @Test
     void aLossFailsItAndSlownessDoesNot() {
         assertThat(SampleComparison.of(SampleComparison.system("slow", ElectionMethod.KRAFT, 99_000, 0))
                         .passed())

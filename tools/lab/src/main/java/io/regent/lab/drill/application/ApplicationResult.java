@@ -24,6 +24,13 @@ public record ApplicationResult(ClientProfile profile, List<Round> rounds) {
         }
     }
 
+    /** Returns the part of this result that belongs to one kind of fault. */
+    public ApplicationResult during(String fault) {
+        return new ApplicationResult(
+                profile,
+                rounds.stream().filter(round -> round.fault().equals(fault)).toList());
+    }
+
     /** The longest pause of each round that measured it. */
     public List<Long> pausesMs(Phase phase, Activity activity) {
         return rounds.stream()

@@ -1,5 +1,7 @@
 package io.regent.lab.drill.report;
 
+import static io.regent.lab.report.Html.tag;
+
 import io.regent.admin.output.Document;
 import io.regent.lab.drill.application.Activity;
 import io.regent.lab.drill.application.ApplicationResult;
@@ -23,20 +25,21 @@ import java.util.stream.Stream;
 /** The parts of reports that show what applications saw. Pure. */
 public final class ApplicationReport {
     private static final String HEADING = "What applications saw";
-    private static final Block NOTES = new Block.Notes(List.of(
-            "A pause is the longest time between two successes of a partition, a group or a transactional producer."
-                    + " A return lasts until the preferred replicas lead again."
-                    + " Several rounds show as median (min to max).",
-            "All other waits for a write are those of the drill's own Java producer. While a broker is silent, the"
-                    + " drill writes directly to the new leaders instead, as a new client would."));
+    private static final Block DEFINITION = new Block.Drawing(
+            () -> tag("p.soft", "A pause is the longest time between two successful operations of a client."));
+
+    private static final List<Row<ApplicationResult>> DISRUPTIONS = List.of(
+            sum("Rebalances", Round::rebalances),
+            sum("Offsets that went back", Round::offsetsBack),
+            sum("Rounds in which a client did not resume", round -> round.resumed() ? 0 : 1));
 
     private ApplicationReport() {}
 
     /** The pauses of one round. */
     public static String line(ClientProfile profile, Round round) {
-        return profile.label() + " paused" + (round.resumed() ? ": " : " at least: ") + text(round, Phase.FAILOVER)
+        return name(profile) + " paused" + (round.resumed() ? ": " : " at least: ") + text(round, Phase.FAILOVER)
                 + (!isRestart(round) && round.pausesMs().containsKey(Phase.RETURN)
-                        ? "; during the return: " + text(round, Phase.RETURN)
+                        ? "; in the return: " + text(round, Phase.RETURN)
                         : "");
     }
 
@@ -52,25 +55,37 @@ public final class ApplicationReport {
         return round.fault().equals(RollingRestart.NAME);
     }
 
-    /** For one drill: a table for each kind of fault, with a column for each profile. */
+    /** For one drill: a table for each kind of fault and each profile, with a column for each phase. */
     static Optional<Block> section(List<ApplicationResult> applications) {
-        return sectionOf(applications.stream()
+        List<String> faults = applications.stream()
                 .flatMap(application -> application.rounds().stream())
                 .map(Round::fault)
                 .distinct()
-                .map(fault -> table(fault, applications))
-                .toList());
+                .toList();
+        List<Table> tables = new ArrayList<>();
+        for (String fault : faults) {
+            for (ApplicationResult application : applications) {
+                ApplicationResult result = application.during(fault);
+                tables.add(byPhase((faults.size() > 1 ? fault + ": " : "") + name(result.profile()), result));
+                tables.add(Table.of(result, DISRUPTIONS));
+            }
+        }
+        return sectionOf(tables, applications);
     }
 
-    private static Table table(String fault, List<ApplicationResult> applications) {
-        List<ApplicationResult> columns = applications.stream()
-                .map(all -> new ApplicationResult(
-                        all.profile(),
-                        all.rounds().stream()
-                                .filter(round -> round.fault().equals(fault))
-                                .toList()))
+    private static Table byPhase(String heading, ApplicationResult result) {
+        Round first = result.rounds().getFirst();
+        List<Phase> measured = phases(first).stream()
+                .filter(phase -> result.rounds().stream()
+                        .anyMatch(round -> round.pausesMs().containsKey(phase)))
                 .toList();
-        return Table.of(fault, columns, column -> column.profile().label(), rows(columns.getFirst()));
+        List<Row<Phase>> rows = Stream.of(Activity.values())
+                .map(activity -> new Row<Phase>(
+                                "Pause of " + name(activity) + ", ms",
+                                phase -> Cell.spread(result.pausesMs(phase, activity)))
+                        .ifMeasured())
+                .toList();
+        return Table.of(heading, measured, phase -> name(phase, first), rows);
     }
 
     /** For a comparison: a table for each profile, with a column for each system. */
@@ -81,43 +96,77 @@ public final class ApplicationReport {
                     result -> result.drill().applications().stream()
                             .filter(other -> other.profile() == first.profile())
                             .findFirst(),
-                    rows(first));
-            tables.add(Table.of(first.profile().label(), results, FailoverResult::name, rows)
+                    rows(first.rounds().getFirst()));
+            tables.add(Table.of(name(first.profile()), results, FailoverResult::name, rows)
                     .withRatios(Table.Baseline.FIRST_SYSTEM));
         }
-        return sectionOf(tables);
+        return sectionOf(tables, results.getFirst().drill().applications());
     }
 
-    private static Optional<Block> sectionOf(List<Table> tables) {
-        List<Block> blocks = Stream.concat(tables.stream(), Stream.of(NOTES)).toList();
-        return tables.isEmpty() ? Optional.empty() : Optional.of(new Block.Section("applications", HEADING, blocks));
+    private static Optional<Block> sectionOf(List<Table> tables, List<ApplicationResult> applications) {
+        if (tables.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Block> blocks = new ArrayList<>(List.of(DEFINITION));
+        blocks.addAll(tables);
+        blocks.add(notes(applications));
+        return Optional.of(new Block.Section("applications", HEADING, List.copyOf(blocks)));
     }
 
-    private static List<Row<ApplicationResult>> rows(ApplicationResult sample) {
+    private static Block notes(List<ApplicationResult> applications) {
+        List<String> notes = new ArrayList<>();
+        List<Round> rounds = applications.getFirst().rounds();
+        if (rounds.stream().map(Round::fault).distinct().count() < rounds.size()) {
+            notes.add("Several rounds show as median (min to max).");
+        }
+        // Only drills in which a broker falls silent run tuned clients.
+        if (applications.stream().anyMatch(application -> application.profile() == ClientProfile.TUNED)) {
+            notes.add("Clients wait for a silent broker until they time out; tuned ones have the production guide's"
+                    + " timeouts. The drill's own writes go directly to the new leaders, as a new client's would.");
+        }
+        return new Block.Notes(List.copyOf(notes));
+    }
+
+    private static List<Row<ApplicationResult>> rows(Round sample) {
         List<Row<ApplicationResult>> rows = new ArrayList<>();
-        for (Activity activity : Activity.values()) {
-            if (!sample.pausesMs(Phase.FAILOVER, activity).isEmpty()) {
-                rows.add(pause("Pause of " + name(activity) + ", ms", Phase.FAILOVER, activity));
-                if (!isRestart(sample.rounds().getFirst())) {
-                    rows.add(pause("  while the victim returns", Phase.RETURN, activity));
-                }
-                rows.add(pause("  without a fault", Phase.WITHOUT_FAULT, activity));
+        for (Phase phase : phases(sample)) {
+            for (Activity activity : Activity.values()) {
+                String label = "Pause of " + name(activity) + " " + name(phase, sample) + ", ms";
+                rows.add(new Row<ApplicationResult>(label, result -> Cell.spread(result.pausesMs(phase, activity)))
+                        .ifMeasured());
             }
         }
-        rows.add(sum("Rebalances", Round::rebalances));
-        rows.add(sum("Offsets that went back", Round::offsetsBack));
-        rows.add(sum("Rounds in which a client did not resume", round -> round.resumed() ? 0 : 1));
+        rows.addAll(DISRUPTIONS);
         return rows;
     }
 
-    private static Row<ApplicationResult> pause(String label, Phase phase, Activity activity) {
-        return new Row<>(label, result -> Cell.spread(result.pausesMs(phase, activity)));
+    private static List<Phase> phases(Round round) {
+        return isRestart(round)
+                ? List.of(Phase.FAILOVER, Phase.WITHOUT_FAULT)
+                : List.of(Phase.FAILOVER, Phase.RETURN, Phase.WITHOUT_FAULT);
     }
 
     private static Row<ApplicationResult> sum(String label, ToLongFunction<Round> count) {
-        return new Row<>(
-                label,
-                result -> Cell.count(result.rounds().stream().mapToLong(count).sum(), true));
+        return new Row<ApplicationResult>(
+                        label,
+                        result -> Cell.count(
+                                result.rounds().stream().mapToLong(count).sum(), true))
+                .unlessZero();
+    }
+
+    private static String name(ClientProfile profile) {
+        return switch (profile) {
+            case DEFAULT -> "Default Java clients";
+            case TUNED -> "Tuned Java clients";
+        };
+    }
+
+    private static String name(Phase phase, Round round) {
+        return switch (phase) {
+            case FAILOVER -> isRestart(round) ? "in the restart" : "in the failover";
+            case RETURN -> "in the return";
+            case WITHOUT_FAULT -> "without a fault";
+        };
     }
 
     private static String name(Activity activity) {

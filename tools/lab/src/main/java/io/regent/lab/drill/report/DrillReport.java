@@ -34,26 +34,36 @@ public final class DrillReport {
 
     private static final List<Row<DrillResult>> WAITS = List.of(
             new Row<>("longestGapMs", "Longest wait for a write", drill -> time(drill.longestGapNanos())),
-            new Row<>("medianGapMs", "Longest wait, median of the rounds", drill -> time(drill.medianGapNanos())));
+            new Row<>(
+                            "medianGapMs",
+                            "Longest wait, median of the rounds",
+                            (DrillResult drill) -> time(drill.medianGapNanos()))
+                    .onlyIf(drill -> drill.rounds().size() > 1));
 
     public static final List<Row<DrillResult>> RECORDS = List.of(
             count("acknowledged", "Records acknowledged", RecordAudit::acknowledged, false),
-            new Row<>("consumed", "Records consumed by the group", drill -> Cell.count(drill.consumed())),
+            new Row<>("consumed", "Records consumed by the group", (DrillResult drill) -> Cell.count(drill.consumed()))
+                    .onlyIf(drill -> drill.consumed() != drill.verdict().acknowledged()),
             count(
-                    "unknown",
-                    "Records not acknowledged",
-                    verdict -> verdict.unknown().total(),
-                    false),
+                            "unknown",
+                            "Records not acknowledged",
+                            verdict -> verdict.unknown().total(),
+                            false)
+                    .unlessZero(),
             count(
-                    "unknownPresent",
-                    "Not acknowledged, but in the log",
-                    verdict -> verdict.unknown().present(),
-                    false),
+                            "unknownPresent",
+                            "Not acknowledged, but in the log",
+                            verdict -> verdict.unknown().present(),
+                            false)
+                    .unlessZero(),
             count("lost", "Records lost", RecordAudit::lost, true),
-            count("lostByAllReplicas", "Lost by all replicas in a power cut", RecordAudit::lostByAllReplicas, false),
+            count("lostByAllReplicas", "Lost by all replicas in a power cut", RecordAudit::lostByAllReplicas, false)
+                    .unlessZero(),
             count("duplicated", "Records duplicated", RecordAudit::duplicated, true),
-            count("reordered", "Records reordered", RecordAudit::reordered, true),
-            count("foreign", "Records not written by this drill", RecordAudit::foreign, true));
+            count("reordered", "Records reordered", RecordAudit::reordered, true)
+                    .unlessZero(),
+            count("foreign", "Records not written by this drill", RecordAudit::foreign, true)
+                    .unlessZero());
 
     static final List<Row<TransferVerdict>> TRANSACTIONS = AuditFigure.OF_TRANSFERS.stream()
             .map(figure -> row(figure, TransferVerdict::get))
@@ -75,15 +85,15 @@ public final class DrillReport {
     }
 
     private static <V> Row<V> row(AuditFigure figure, ToLongBiFunction<V, AuditFigure> count) {
-        return new Row<>(
+        Row<V> row = new Row<>(
                 figure.field(), figure.label(), all -> Cell.count(count.applyAsLong(all, figure), figure.mustBeZero()));
+        return figure.mustBeZero() || figure == AuditFigure.UNKNOWN ? row.unlessZero() : row;
     }
 
     /** Builds the report. The last line of its text is the drill's conclusion. */
     public static Report of(DrillResult drill) {
         List<RoundResult> rounds = drill.rounds();
-        List<String> lost = drill.verdict().lostSamples();
-        List<String> alarms = lost.isEmpty() ? List.of() : List.of("Lost records include: " + String.join(", ", lost));
+        List<String> alarms = lostRecords(drill);
         String topic = drill.workload().topic();
         List<Block> blocks = new ArrayList<>();
         blocks.add(new Block.Headline(verdict(drill), facts(drill), alarms));
@@ -92,7 +102,7 @@ public final class DrillReport {
             blocks.add(Block.drawn("rounds", "Each round, with its longest wait", () -> RoundHtml.folded(rounds)));
         }
         blocks.add(Block.drawn("expected", "Expected and observed", () -> expectations(drill)));
-        blocks.add(new Block.Lines(DrillText.gapBars(drill.longestGapsNanos())));
+        blocks.add(waitsByPartition(drill));
         blocks.add(Block.section(
                 "figures",
                 "Figures",
@@ -106,11 +116,37 @@ public final class DrillReport {
         DrainReport.section(rounds).ifPresent(blocks::add);
         drill.transfers().ifPresent(transfers -> blocks.add(transactions(transfers)));
         drill.groups().ifPresent(groups -> blocks.add(groups(groups)));
-        blocks.add(new Block.Lines(
-                Stream.concat(drill.judgements().stream().map(Judgement::text), Stream.of(DrillText.conclusion(drill)))
-                        .toList()));
+        blocks.add(conclusions(drill));
         String faults = rounds.stream().map(RoundResult::fault).distinct().collect(Collectors.joining(", "));
         return new Report("Failover drill · " + faults, List.copyOf(blocks), fields(drill));
+    }
+
+    /** Builds the text that ends one system's drill in a comparison. It has only what the comparison's tables lack. */
+    public static Report outcome(DrillResult drill) {
+        List<Block> blocks = new ArrayList<>(List.of(waitsByPartition(drill), new Block.Lines(lostRecords(drill))));
+        DrainReport.section(drill.rounds()).ifPresent(blocks::add);
+        drill.transfers().ifPresent(transfers -> blocks.add(new Block.Lines(List.of(transfers.text()))));
+        blocks.add(conclusions(drill));
+        return Report.ofText(blocks.toArray(Block[]::new));
+    }
+
+    private static List<String> lostRecords(DrillResult drill) {
+        List<String> lost = drill.verdict().lostSamples();
+        return lost.isEmpty() ? List.of() : List.of("Lost records include: " + String.join(", ", lost));
+    }
+
+    /** Shows which partitions were affected, if a round did not recover or exceeded its time limit. */
+    private static Block waitsByPartition(DrillResult drill) {
+        boolean late = drill.rounds().stream()
+                .anyMatch(round -> !round.recovered()
+                        || round.longestGapMs() > round.expected().longestWaitMs());
+        return new Block.Lines(late ? DrillText.gapBars(drill.longestGapsNanos()) : List.of());
+    }
+
+    private static Block conclusions(DrillResult drill) {
+        return new Block.Lines(
+                Stream.concat(drill.judgements().stream().map(Judgement::text), Stream.of(DrillText.conclusion(drill)))
+                        .toList());
     }
 
     private static List<?> verdict(DrillResult drill) {

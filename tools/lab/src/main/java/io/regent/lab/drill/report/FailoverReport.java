@@ -45,7 +45,11 @@ public final class FailoverReport {
         blocks.add(Block.drawn(
                 "waits",
                 "Side by side",
-                () -> BarChart.of("Longest wait for a write, median of the rounds", Colour.WAITS, waits, waits)));
+                () -> BarChart.of(
+                        "Longest wait for a write" + (first.rounds().size() > 1 ? ", median of the rounds" : ""),
+                        Colour.WAITS,
+                        waits,
+                        waits)));
         blocks.add(Block.section("figures", "Figures", table(results)));
         ApplicationReport.comparison(results).ifPresent(blocks::add);
         for (int index = 0; index < results.size(); index++) {
@@ -70,27 +74,19 @@ public final class FailoverReport {
     private static Table table(List<FailoverResult> results) {
         List<Row<FailoverResult>> rows = new ArrayList<>(List.of(
                 time("Longest wait for a write, ms", round -> Optional.of(round.longestGapNanos())),
+                time("ZooKeeper writable after, ms", round -> round.first(Stage.ZOOKEEPER_WRITABLE)),
                 time("New controller elected after, ms", round -> round.first(Stage.ELECTED)),
                 time("All leaders moved after, ms", round -> round.first(Stage.LEADERS_MOVED)),
                 time("All partitions writable after, ms", round -> round.first(Stage.RECOVERED)),
                 time("From restart until back in every ISR, ms", FailoverReport::catchUpNanos)));
         if (results.stream()
-                .flatMap(result -> result.drill().rounds().stream())
-                .anyMatch(round -> round.first(Stage.ZOOKEEPER_WRITABLE).isPresent())) {
-            rows.add(1, time("ZooKeeper writable after, ms", round -> round.first(Stage.ZOOKEEPER_WRITABLE)));
-        }
-        if (results.stream()
                 .anyMatch(result -> !RestartTimes.allOf(result.drill()).isEmpty())) {
             rows.addAll(Row.ofPart(result -> Optional.of(result.drill()), RestartTimes.ROWS));
         }
         rows.addAll(Row.ofPart(result -> Optional.of(result.drill()), DrillReport.RECORDS));
+        rows.addAll(Row.ofPart(result -> result.drill().transfers(), DrillReport.TRANSACTIONS));
+        rows.addAll(Row.ofPart(result -> result.drill().groups(), DrillReport.GROUPS));
         DrillResult first = results.getFirst().drill();
-        if (first.transfers().isPresent()) {
-            rows.addAll(Row.ofPart(result -> result.drill().transfers(), DrillReport.TRANSACTIONS));
-        }
-        if (first.groups().isPresent()) {
-            rows.addAll(Row.ofPart(result -> result.drill().groups(), DrillReport.GROUPS));
-        }
         int rounds = first.rounds().size();
         String heading = first.rounds().getFirst().fault()
                 + (rounds == 1 ? ", one round" : ", median of " + rounds + " rounds (min to max)");
@@ -103,12 +99,13 @@ public final class FailoverReport {
     }
 
     private static Row<FailoverResult> time(String label, Function<RoundResult, Optional<Long>> nanos) {
-        return new Row<>(
-                label,
-                result -> Cell.spread(result.drill().rounds().stream()
-                        .flatMap(round -> nanos.apply(round).stream())
-                        .map(TimeUnit.NANOSECONDS::toMillis)
-                        .toList()));
+        return new Row<FailoverResult>(
+                        label,
+                        result -> Cell.spread(result.drill().rounds().stream()
+                                .flatMap(round -> nanos.apply(round).stream())
+                                .map(TimeUnit.NANOSECONDS::toMillis)
+                                .toList()))
+                .ifMeasured();
     }
 
     /** The median of these rounds' longest waits. If the drill gave up, the real wait is unknown. */

@@ -17,10 +17,11 @@ import java.util.stream.Stream;
  *
  * @param fault its name
  * @param expected what should have happened
+ * @param rounds how often the fault was injected
  * @param waitedMs the median over the rounds of the longest time that a partition waited for a write
  * @param differences how the cluster differed from that; empty when it did not
  */
-public record Judgement(String fault, Expectation expected, long waitedMs, List<String> differences) {
+public record Judgement(String fault, Expectation expected, int rounds, long waitedMs, List<String> differences) {
     private record Key(String fault, Expectation expected) {}
 
     /** One judgement for each fault and expectation. */
@@ -45,7 +46,7 @@ public record Judgement(String fault, Expectation expected, long waitedMs, List<
                 rounds.stream().flatMap(round -> round.drain().stream()).flatMap(drain -> drain.differences().stream());
         List<String> differences =
                 Stream.concat(ofFailovers, ofDrains).distinct().toList();
-        return new Judgement(key.fault, key.expected, waitedMs, differences);
+        return new Judgement(key.fault, key.expected, rounds.size(), waitedMs, differences);
     }
 
     public boolean asExpected() {
@@ -54,9 +55,12 @@ public record Judgement(String fault, Expectation expected, long waitedMs, List<
 
     /** One line for the report. */
     public String text() {
-        return fault + ": "
-                + (asExpected()
-                        ? "as expected, " + expected.text() + " (" + waitedMs + " ms)"
-                        : "NOT as expected, " + String.join(", and ", differences));
+        String limit =
+                expected.longestWaitMs() == Expectation.NO_LIMIT ? "" : " (limit: " + expected.longestWaitMs() + " ms)";
+        String outcome = asExpected()
+                ? "as expected, writes waited up to " + waitedMs + " ms" + limit
+                : "NOT as expected, " + String.join(", and ", differences);
+        boolean namesWait = asExpected() || waitedMs > expected.longestWaitMs();
+        return fault + ": " + outcome + (rounds > 1 && namesWait ? "; median of " + rounds + " rounds" : "");
     }
 }

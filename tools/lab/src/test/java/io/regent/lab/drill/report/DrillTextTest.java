@@ -3,6 +3,8 @@ package io.regent.lab.drill.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.admin.connect.ActiveController;
+import io.regent.cli.common.VersionLine;
+import io.regent.lab.ReportText;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.load.DrillWorkload;
@@ -11,6 +13,8 @@ import io.regent.lab.drill.system.BrokerAddress;
 import io.regent.lab.drill.transfer.TransferVerdict;
 import io.regent.lab.group.GroupVerdict;
 import io.regent.lab.report.AuditFigure;
+import io.regent.lab.report.HtmlRenderer;
+import io.regent.lab.report.Invocation;
 import io.regent.lab.report.TextRenderer;
 import java.util.List;
 import java.util.Map;
@@ -65,17 +69,66 @@ class DrillTextTest {
     }
 
     @Test
-    void theFiguresAreComplete() {
-        assertThat(text(result(verdict(0, 0), true)))
-                .anyMatch(line -> line.matches(" *Longest wait for a write +160 ms"))
-                .anyMatch(line -> line.matches(" *Records acknowledged +100"))
-                .anyMatch(line -> line.matches(" *Records consumed by the group +100"))
-                .anyMatch(line -> line.matches(" *Records not acknowledged +3"))
-                .anyMatch(line -> line.matches(" *Not acknowledged, but in the log +1"))
-                .anyMatch(line -> line.matches(" *Records lost +0"))
-                .anyMatch(line -> line.matches(" *Records duplicated +0"))
-                .last()
-                .isEqualTo("Nothing acknowledged was lost.");
+    void aPlainDrillPrintsOnlyItsWaitItsRecordsAndItsVerdict() {
+        assertThat(ReportText.cells(DrillReport.of(SampleDrills.drill("Regent", 0, SampleDrills.kill(160, 12)))))
+                .containsExactly(
+                        "Figures",
+                        "Longest wait for a write|160 ms",
+                        "Records acknowledged|7,080",
+                        "Records lost|0",
+                        "Records duplicated|0",
+                        "",
+                        "kill: as expected, writes waited up to 160 ms (limit: 20000 ms)",
+                        "Nothing acknowledged was lost.");
+    }
+
+    @Test
+    void everyUnusualCountOfRecordsShowsEvenIfOnlyOneSystemHasIt() {
+        DrillResult bad =
+                result(new RecordAudit(107, new RecordAudit.Unknown(3, 1), 7, 2, 4, 5, 6, List.of("0:9")), true);
+        DrillResult good = SampleDrills.drill("Regent", 0, SampleDrills.kill(160, 2));
+
+        assertThat(ReportText.cells(DrillReport.of(bad)))
+                .containsSubsequence(
+                        "Records acknowledged|107",
+                        "Records consumed by the group|100",
+                        "Records not acknowledged|3",
+                        "Not acknowledged, but in the log|1",
+                        "Records lost|7",
+                        "Lost by all replicas in a power cut|2",
+                        "Records duplicated|4",
+                        "Records reordered|5",
+                        "Records not written by this drill|6",
+                        "Lost records include: 0:9");
+        assertThat(ReportText.cells(DrillReport.outcome(bad)))
+                .contains("Lost records include: 0:9")
+                .endsWith(DrillText.conclusion(bad));
+        assertThat(ReportText.cells(
+                        FailoverReport.of(List.of(new FailoverResult("good", good), new FailoverResult("bad", bad)))))
+                .contains("Records consumed by the group|7,080|100", "Records reordered|0|5");
+    }
+
+    @Test
+    void eachPartitionsWaitShowsAfterAMissedLimitOrWithoutARecovery() {
+        assertThat(List.of(round(LIMIT_MS + 1), round(160, false)))
+                .allSatisfy(round -> assertThat(text(SampleDrills.drill("Regent", 0, round)))
+                        .anyMatch(line -> line.matches(" *partition +1 +" + round.longestGapMs() + " ms +█+")));
+    }
+
+    @Test
+    void ofTheChecksOfTransactionsOnlyTheFailedOnesHaveARow() {
+        DrillResult result =
+                SampleDrills.with(result(verdict(0, 0), true), new TransferVerdict(Map.of(AuditFigure.SUM, -5L)));
+
+        assertThat(ReportText.cells(DrillReport.of(result)))
+                .containsSequence("Longest transaction, ms|0", "Change in the sum of all accounts|-5", "");
+        assertThat(DrillReport.of(result).json()).contains("\"commitsLost\" : 0", "\"reordered\" : 0");
+    }
+
+    @Test
+    void thePageNamesTheVersionThatTheCommandLinePrints() {
+        assertThat(HtmlRenderer.text(DrillReport.of(result(verdict(0, 0), true)), Invocation.of(List.of())))
+                .contains(new VersionLine().getVersion());
     }
 
     @Test
@@ -93,7 +146,9 @@ class DrillTextTest {
                 Optional.empty(),
                 List.of());
 
-        assertThat(text(result)).anyMatch(line -> line.matches(" *Longest wait, median of the rounds +250 ms"));
+        assertThat(text(result))
+                .anyMatch(line -> line.matches(" *Longest wait, median of the rounds +250 ms"))
+                .contains("kill: as expected, writes waited up to 250 ms (limit: 1000 ms); median of 4 rounds");
     }
 
     @Test

@@ -89,14 +89,8 @@ class FailoverReportTest {
                         "All partitions writable after, ms|300 (200 to 400)|17,400 (17,100 to 18,000)|58.0|12,000|40.0",
                         "From restart until back in every ISR, ms|2,000 (2,000 to 2,000)|2,000 (2,000 to 2,000)|1.00|2,000|1.00",
                         "Records acknowledged|1,000|1,000|1,000",
-                        "Records consumed by the group|1,000|1,000|1,000",
-                        "Records not acknowledged|0|0|0",
-                        "Not acknowledged, but in the log|0|0|0",
                         "Records lost|0|0|0",
-                        "Lost by all replicas in a power cut|0|0|0",
                         "Records duplicated|0|0|0",
-                        "Records reordered|0|0|0",
-                        "Records not written by this drill|0|0|0",
                         "",
                         "Regent: Nothing acknowledged was lost.",
                         "ZooKeeper: Nothing acknowledged was lost.",
@@ -121,6 +115,7 @@ class FailoverReportTest {
         FailoverResult kraft = result("KRaft", 0, List.of(round(12_000, true)));
         assertThat(cells(List.of(regent, kraft)))
                 .contains("kill, one round|Regent|KRaft|Ratio", "New controller elected after, ms|-|6,000");
+        assertThat(cells(List.of(regent))).noneMatch(line -> line.startsWith("New controller"));
     }
 
     @Test

@@ -33,7 +33,7 @@ class GeneratedReferenceTest {
     @Test
     void theKeyReferenceMatchesTheDefinitionOfEveryKeyOfRegent() throws IOException {
         check(
-                "regent-keys.md",
+                "keys.md",
                 BrokerConfig.definitions().values().stream()
                         .filter(key -> key.name.startsWith("regent."))
                         .sorted(Comparator.comparing(key -> key.name))
@@ -44,7 +44,7 @@ class GeneratedReferenceTest {
         String defaultValue = ConfigDef.convertToString(key.defaultValue, key.type);
         return """
 
-                ## %s
+                ### %s
 
                 %s
 

@@ -5,6 +5,7 @@ import io.regent.admin.connect.ClientSettings;
 import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.Mistakes;
+import io.regent.cli.common.VersionLine;
 import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.load.DrillWorkload;
@@ -188,7 +189,6 @@ public final class DrillCommand implements Callable<Integer> {
 
     private int run(DrillPlan plan, Optional<ClusterShape> shape, Invocation invocation, PrintWriter out) {
         DrillWorkload workload = options.workload(plan);
-        out.println(invocation.version());
         try (DrillView view = DrillView.on(out);
                 ClusterUnderTest cluster = cluster(shape, view, out)) {
             Drill drill = new Drill(cluster, workload, plan, options.applications(plan), view);
@@ -276,21 +276,25 @@ public final class DrillCommand implements Callable<Integer> {
         }
     }
 
+    /** Prints the version after the last check of the options, so that a mistake prints only its error. */
     private ClusterUnderTest cluster(Optional<ClusterShape> shape, DrillView view, PrintWriter out) {
         if (given != null) {
             return given;
         }
         if (shape.isEmpty()) {
-            return new ExternalCluster(
+            ClusterUnderTest existing = new ExternalCluster(
                     bootstrap,
                     killCommand,
                     restartCommand,
                     zooKeeper,
                     commandConfig.read().orElse(ClientSettings.NONE));
+            view.println(VersionLine.text());
+            return existing;
         }
         DrilledSystem system = mode == null && kafkaHome == null
                 ? DrilledSystem.regent()
                 : DrilledSystem.kafka(mode == null ? KafkaMode.zookeeper : mode, kafkaHome, "--kafka-home", out);
+        view.println(VersionLine.text());
         return system.start(shape.get(), view::println);
     }
 

@@ -305,13 +305,41 @@ public record Incident(
 
     /**
      * The time until all live brokers had acknowledged the first new leaders, from the fault or stop that moved them.
+     * If they ended the outages of several nodes, the earliest fault counts.
      */
     public Optional<Long> failoverMs() {
         return steps.stream()
                 .filter(step -> step.stage().givesLeaders())
                 .findFirst()
-                .flatMap(moved ->
-                        announced(moved).map(atMs -> atMs - causeOf(moved).atMs()));
+                .flatMap(moved -> announced(moved).map(atMs -> atMs - originMs(moved, atMs)));
+    }
+
+    private long originMs(Step moved, long announcedMs) {
+        return openAt(moved.atMs())
+                .filter(outage -> outage.toMs().orElse(Long.MAX_VALUE) <= announcedMs)
+                .mapToLong(Outage::fromMs)
+                .reduce(faultMs(causeOf(moved)), Math::min);
+    }
+
+    /**
+     * Returns when the fault happened that this step reports. A verdict or the end of a session follows the fault by up
+     * to a timeout. Only a measured outage has the earlier time; without one, the result is the time of the step.
+     */
+    public long faultMs(Step step) {
+        if (!step.stage().isVerdict() && step.stage() != Stage.SESSION_ENDED) {
+            return step.atMs();
+        }
+        return openAt(step.atMs())
+                .filter(outage -> outage.node() == step.node())
+                .mapToLong(Outage::fromMs)
+                .max()
+                .orElse(step.atMs());
+    }
+
+    private Stream<Outage> openAt(long atMs) {
+        return measured.stream()
+                .filter(outage ->
+                        outage.fromMs() <= atMs && atMs <= outage.toMs().orElse(Long.MAX_VALUE));
     }
 
     private Optional<Long> announced(Step moved) {

@@ -134,6 +134,29 @@ class IncidentLogTest {
                 .returns(12_000L, outage -> outage.lengthMs(nowMs));
     }
 
+    @Test
+    void theFailoverOfAHangCountsFromTheFaultEvenIfSomePartitionsStayWithoutALeader() {
+        add(2, 20, Stage.VERDICT);
+        log = log.with(List.of(new Outage(2, 100, OptionalLong.empty(), 3, 5)));
+        add(1, 5, Stage.LEADERS_MOVED, Stage.ANNOUNCED);
+
+        assertThat(only().failoverMs()).contains(5_900L);
+    }
+
+    @Test
+    void theFailoverOfTwoNodesCountsFromTheFirstFaultThatItRepaired() {
+        add(4, 40, Stage.VERDICT);
+        add(2, 20, Stage.VERDICT);
+        add(3, 30, Stage.VERDICT);
+        add(1, 5, Stage.LEADERS_MOVED, Stage.ANNOUNCED);
+        log = log.with(List.of(
+                new Outage(4, 100, OptionalLong.empty(), 1, 5),
+                new Outage(2, 3_000, OptionalLong.of(10_000), 1, 5),
+                new Outage(3, 3_500, OptionalLong.of(10_000), 2, 5)));
+
+        assertThat(only().failoverMs()).contains(7_000L);
+    }
+
     private void loseContact(int node, long fromMs, long toMs) {
         log = log.with(List.of(new LostContact(node, fromMs, toMs, 2)));
     }

@@ -84,6 +84,11 @@ public final class AdminListener {
         }
     }
 
+    /** Returns empty if the node has no endpoint. */
+    Optional<String> url() {
+        return running.map(AdminEndpoint.Running::url);
+    }
+
     /** Serves the other paths too, for as long as the parts that have started so far are open. */
     void show(Scheduler scheduler, Supplier<BrokerInsight> broker) {
         tls.ifPresent(certificates -> {

@@ -117,7 +117,7 @@ public final class BrokerAssembly {
         Security security = network.startSecurity(self, settings, storage.scheduler(), timeOfDay);
         RemoteCluster remote = control.connect(settings.store());
         ControllerChannel shutdownChannel = control.openShutdownChannel();
-        Monitoring monitoring = new Monitoring(parts, self, storage, control, findings);
+        Monitoring monitoring = new Monitoring(parts, self, storage, control, findings, admin.url());
         admin.show(storage.scheduler(), () -> monitoring.insight(settings, remote.channel(), sensors));
 
         var replication = new ReplicaAssembly(config, parts, self, storage, control, clock);

@@ -45,7 +45,13 @@ final class Monitoring {
     private volatile Supplier<CompletableFuture<List<OpenTransaction>>> transactions =
             () -> CompletableFuture.failedFuture(new IllegalStateException("the coordinator has not started"));
 
-    Monitoring(ShutdownStack parts, Member self, Storage storage, ControllerAssembly control, HealthFindings findings) {
+    Monitoring(
+            ShutdownStack parts,
+            Member self,
+            Storage storage,
+            ControllerAssembly control,
+            HealthFindings findings,
+            Optional<String> page) {
         this.parts = parts;
         this.self = self;
         this.storage = storage;
@@ -56,7 +62,8 @@ final class Monitoring {
         findings.problemsFrom(() -> zooKeeper.problems(self.name(), System.currentTimeMillis()));
 
         this.health = () -> findings.report(self.id(), storage.isStalled())
-                .withControllerObstacles(Optional.of(control.takeoverObstacles()));
+                .withControllerObstacles(Optional.of(control.takeoverObstacles()))
+                .withPage(page);
         KafkaMetricsGroup group = new KafkaMetricsGroup("kafka.server", "Health");
         group.newGauge(GAUGE, () -> (long) health.get().findings().size());
         parts.push("count of findings", () -> group.removeMetric(GAUGE));

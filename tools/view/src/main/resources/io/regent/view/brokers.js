@@ -15,8 +15,8 @@ function disk(dir, isOneOfSeveral) {
   if (dir.error) return measure('disk', troubled('offline'), make('small', {}, dir.error), path);
   if (dir.totalBytes === null || dir.usableBytes === null) return measure('disk', `${bytes(dir.bytes)} of logs`, path);
   const used = dir.totalBytes - dir.usableBytes, free = `${bytes(dir.usableBytes)} free of ${bytes(dir.totalBytes)}`;
-  return measure('disk', `${bytes(dir.bytes)} of logs`, bar(used, dir.totalBytes, free),
-    make('small', {}, used > dir.totalBytes * FULL ? troubled(free) : free), path);
+  return measure('disk', used > dir.totalBytes * FULL ? troubled(free) : free, bar(used, dir.totalBytes, free),
+    make('small', {}, `${bytes(used)} used in all, ${bytes(dir.bytes)} of logs`), path);
 }
 
 function load(broker, total, dirs) {

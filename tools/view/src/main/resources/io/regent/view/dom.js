@@ -4,6 +4,7 @@
 const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 /** A longer name may not fit into a line of a phone, and is the only kind of word that may break. */
 const SHORT_NAME = 32;
+const SVG_TAGS = ['svg', 'rect', 'line', 'circle', 'text'];
 
 export const byId = id => document.getElementById(id);
 
@@ -16,7 +17,7 @@ const nodes = children => children.flat(Infinity).filter(child => (child ?? fals
 
 /** An element with a data-key keeps its identity when its neighbours change. Attributes that are false are left out. */
 export function make(tag, { onclick = null, ...attributes } = {}, ...children) {
-  const element = document.createElement(tag);
+  const element = SVG_TAGS.includes(tag) ? document.createElementNS('http://www.w3.org/2000/svg', tag) : document.createElement(tag);
   for (const [key, value] of Object.entries(attributes)) if ((value ?? false) !== false) element.setAttribute(key, value);
   element.onclick = onclick;
   element.append(...nodes(children));

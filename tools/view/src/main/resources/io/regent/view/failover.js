@@ -1,18 +1,28 @@
-// The recorded incidents, and one of them as steps and as a drawing.
+// The recorded incidents, and one of them as steps and as charts on two time scales.
 import { byId, facts, make, note, show, table, troubled } from './dom.js';
-import { drawLanes } from './lanes.js';
-import { clock, count, duration, list } from './units.js';
+import { chart } from './lanes.js';
+import { asSentence, clock, count, duration, list } from './units.js';
 
 /** An older incident is folded when the page is opened. */
 const RECENT_MS = 600000;
 /** Changes that are further apart belong to separate failovers. */
 const SAME_FAILOVER_MS = 15000;
-const BARS = { controller: 'rules', down: 'dead', returning: 'serves' };
+const BARS = { controller: 'rules', down: 'dead', returning: 'returns' };
+/** The stages that get a row in the chart of the failover. The table of steps has all. */
+const STAGES = {
+  'fault': 'fault', 'stopping': 'stopping', 'verdict': 'declared dead', 'would-act': 'observed', 'unreachable': 'unreachable', 'responds': 'responds',
+  'session-ended': 'session ended', 'replicas-failed': 'replicas failed', 'unclean-start': 'restarted', 'elected': 'new controller',
+  'leaders-moved': 'leaders moved', 'announced': 'acknowledged' };
 
 /** The incidents stay as they were last read while ZooKeeper is unreachable. */
-let incidents = null, shownStart = null, chosen = null, shownDrawing = '';
+let incidents = null, shownStart = null, chosen = null, newest = null;
 
 const kind = incident => incident.kind.replace('-', ' ').replace('zookeeper', 'ZooKeeper');
+const affected = ({ nodes }) => nodes.length === 0 ? '' : `node${nodes.length === 1 ? '' : 's'} ${list(nodes)}`;
+
+/** The record says "node", since it does not know which nodes are controller-only. The page names brokers as their cards do. */
+const namingBrokers = ({ brokers }) => text => text.replace(/\bnode(s?) \[?(\d+(?:, \d+)*)\]?/g, (all, plural, ids) =>
+  ids.split(', ').every(id => brokers.some(broker => broker.id === Number(id))) ? `broker${plural} ${ids}` : all);
 
 function outage({ outageMs, outageLasts, outageEstimated, outageAtLeast }) {
   const text = `${outageAtLeast ? 'at least ' : outageEstimated ? 'about ' : ''}${duration(outageMs)}`;
@@ -40,7 +50,7 @@ function lastAnnounced({ moments }) {
       .filter((each, index, all) => each.state !== all[index - 1]?.state);
     return { node, spans: changes.map((each, index) => ({ ...each, toMs: changes[index + 1]?.fromMs })).filter(each => each.state) };
   });
-  return { began, steps, lanes, facts: ['as announced to this node'] };
+  return { began, steps, lanes, facts: ['No controller has recorded the fault, so times count from when this broker learned of it.'] };
 }
 
 /** The highest number may be that of an earlier outage of ZooKeeper, which the nodes report with a delay. */
@@ -51,36 +61,73 @@ function latestOf(cluster) {
   return recorded === undefined || announced?.began > recorded.steps.at(-1).at + SAME_FAILOVER_MS ? announced : recorded;
 }
 
-function drawingOf({ began, steps, lanes, withoutLeader = [], withoutZooKeeper = [] }) {
-  const outages = [['ZooKeeper', withoutZooKeeper], ['no leader', withoutLeader]].filter(([, spans]) => spans.length > 0);
-  const named = [...lanes.map(({ node, spans }) => [`node ${node}`, spans]), ...outages];
-  const to = Math.max(200, (steps.at(-1).at - began) * 1.25);
-  return { from: -to / 20, to, marks: steps.map(step => step.at - began), lanes: named.map(([name, spans]) =>
-    ({ name, bars: spans.map(span => ({ from: span.fromMs, to: span.toMs ?? to, kind: BARS[span.state] })) })) };
+/** The steps with their times since the fault, which may have happened before the first of them. */
+function timeline({ began, steps }) {
+  const fault = began < steps[0].at ? [{ at: began, stage: 'fault', text: 'first sign of the fault' }] : [];
+  return [...fault, ...steps].map(step => ({ ...step, ms: step.at - began }));
+}
+
+const barOf = (span, colour) => ({ from: span.fromMs, to: span.toMs ?? Infinity, kind: colour });
+const working = (from, to) => ({ from, to, kind: 'serves' });
+
+/** A node works whenever the record gives it no other state, except before a return. */
+function barsOf(spans) {
+  const bars = spans.map(span => barOf(span, BARS[span.state]));
+  const gaps = bars.filter(bar => bar.kind !== 'returns').map(bar => working(bars[bars.indexOf(bar) - 1]?.to ?? -Infinity, bar.from));
+  return [...gaps, ...bars, working(bars.at(-1)?.to ?? -Infinity, Infinity)];
+}
+
+function lanesOf({ lanes, withoutLeader = [], withoutZooKeeper = [] }, named) {
+  return [...lanes.map(({ node, spans }) => ({ name: named(`node ${node}`), bars: barsOf(spans) })),
+    withoutZooKeeper.length > 0 && { name: 'ZooKeeper', bars: barsOf(withoutZooKeeper) },
+    withoutLeader.length > 0 && { name: 'partitions', bars: [working(-Infinity, Infinity), ...withoutLeader.map(span => barOf(span, 'waits'))] }].filter(Boolean);
+}
+
+/** A failover takes milliseconds, and the return of a broker takes seconds or hours, so each gets a scale of its own. */
+function showCharts(incident, steps, lanes, nowMs) {
+  const moved = steps.findIndex(step => step.stage === 'leaders-moved' || step.stage === 'leaderless');
+  const end = steps.find((step, index) => index > moved && step.stage === 'announced');
+  const lastMs = incident.ended === null ? Math.max(nowMs - incident.began, steps.at(-1).ms) : steps.at(-1).ms, firstMs = end?.ms ?? lastMs;
+  const stages = steps.filter(step => step.ms <= firstMs && step.stage in STAGES && step === steps.find(each => each.stage === step.stage));
+  show('lanes', make('h3', {}, end ? 'The failover' : 'The whole incident'), chart(firstMs, stages.map(({ stage, ms }) => ({ name: STAGES[stage], ms })), lanes));
+  show('whole', lastMs > firstMs && [make('h3', {}, 'The whole incident'), chart(lastMs, [], lanes)]);
 }
 
 function opener({ number }) {
-  const onclick = () => { chosen = number; byId('failover').open = true; };
+  const onclick = () => {
+    chosen = number;
+    byId('failover').open = true;
+    byId('failover').scrollIntoView();
+  };
   return make('button', { type: 'button', class: 'link', onclick }, `Incident ${number}`);
 }
 
-export function showFailover(cluster) {
-  incidents = cluster.incidents ?? incidents;
+function showList(named) {
   show('incidents', incidents === null ? note('Not known.') : table(incidents, [['incident', opener], ['began', each => clock(each.began), 'bare'],
-    ['kind', kind, 'bare'], ['nodes', each => list(each.nodes)], ['no leader for', outage, 'n'],
+    ['kind', kind, 'bare'], ['affected', each => named(affected(each)), 'bare'], ['no working leader', outage, 'n'],
     ['lasted', each => each.ended === null ? troubled('not over') : duration(each.ended - each.began), 'n'],
-    ['why', each => each.summary, 'text bare']], { key: each => each.number }) || note('None is recorded. Only Regent’s controller records them.'));
+    ['why', each => named(each.summary), 'text bare']], { key: each => each.number }) || note('None is recorded. Only Regent’s controller records them.'));
+}
+
+export function showFailover(cluster) {
+  const named = namingBrokers(cluster);
+  incidents = cluster.incidents ?? incidents;
+  showList(named);
+  // A new incident replaces the one that the reader has chosen.
+  if (incidents?.[0]?.number !== newest) chosen = null;
+  newest = incidents?.[0]?.number;
 
   const section = byId('failover'), incident = incidents?.find(each => each.number === chosen) ?? latestOf(cluster);
   section.hidden = incident === undefined;
   if (section.hidden) return;
   if (chosen === null && incident.began !== shownStart) section.open = cluster.at - incident.steps.at(-1).at < RECENT_MS;
   shownStart = incident.began;
-  const name = incident.number === undefined ? 'Last failover' : `Incident ${incident.number}: ${kind(incident)}`;
-  show('failover-title', `${name}, at ${clock(incident.began)}`);
-  show('failover-facts', facts(incident.facts));
-  show('steps', table(incident.steps, [['after', step => duration(step.at - incident.began), 'n'], ['step', step => step.text, 'text bare']]));
-  const drawing = drawingOf(incident), text = JSON.stringify([drawing, section.clientWidth, section.open]);
-  if (text !== shownDrawing) drawLanes(byId('lanes'), drawing);
-  shownDrawing = text;
+  const isRecorded = incident.number !== undefined, steps = timeline(incident), [headline, ...others] = incident.facts;
+  const whose = ['failure', 'controlled-restart'].includes(incident.kind) ? ` of ${named(affected(incident))}` : '';
+  show('failover-title', `${isRecorded ? `Incident ${incident.number}: ${kind(incident)}${whose}` : 'Last failover'}, at ${clock(incident.began)}`);
+  show('failover-outage', isRecorded && asSentence(headline));
+  show('failover-cause', isRecorded && `Cause: ${asSentence(named(incident.summary))}`);
+  show('failover-facts', facts(isRecorded ? others : incident.facts));
+  showCharts(incident, steps, lanesOf(incident, named), cluster.at);
+  show('steps', table(steps, [['after', step => duration(step.ms), 'n'], ['step', step => named(step.text), 'text bare']]));
 }

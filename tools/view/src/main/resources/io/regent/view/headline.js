@@ -1,7 +1,7 @@
-// The top of the page: what is wrong, worst first. It calls the cluster healthy only if it knows that.
+// The top of the page: what is wrong, the cause before its effects. It calls the cluster healthy only if it knows that.
 import { facts, make, note, show } from './dom.js';
 import { operationsHeadline } from './operations.js';
-import { brokersText, clock, count, list, number, span } from './units.js';
+import { asSentence, brokersText, clock, count, list, number, span } from './units.js';
 
 /** A smaller difference between the brokers' numbers of leaders is not worth a remark. */
 const UNEVEN_LEADERS = 6;
@@ -16,17 +16,32 @@ export function unannouncedDeaths({ zookeeper, deaths, brokers }) {
   return zookeeper.reachable ? [] : brokers.filter(broker => broker.live && hasDied(broker.id)).map(broker => broker.id);
 }
 
-const asSentence = clause => `${clause[0].toUpperCase()}${clause.slice(1)}.`;
+/** What has happened to brokers, which explains why partitions lack replicas. */
+function causes({ brokers, incidents }) {
+  const ids = matches => brokers.filter(matches).map(broker => broker.id);
+  const down = ids(broker => !broker.live), damaged = ids(broker => broker.live && broker.offline > 0);
+  const lanes = (incidents ?? []).find(incident => incident.ended === null)?.lanes ?? [];
+  const back = ids(broker => lanes.some(({ node, spans }) => node === broker.id && spans.at(-1)?.state === 'returning'));
+  return [down.length > 0 && `${areText(down)} down.`, damaged.length > 0 && `Replicas on ${brokersText(damaged)} are offline.`,
+    down.length + damaged.length === 0 && back.length > 0 && `${areText(back)} back.`].filter(Boolean);
+}
 
-function alarms(cluster) {
-  const { zookeeper, plan, partitions: { leaderless, belowMinIsr, underReplicated, copying } } = cluster;
-  const dead = unannouncedDeaths(cluster), others = underReplicated - belowMinIsr - copying;
+function underReplication({ belowMinIsr, underReplicated, copying }) {
+  const others = underReplicated - belowMinIsr - copying;
+  return others > 0 && [count(others, belowMinIsr > 0 ? 'more partition' : 'partition'), ' ', unbroken('under-replicated.')];
+}
+
+/** Partitions that only lack a replica are an alarm of their own if no cause is known. */
+function alarms(cluster, knownCauses) {
+  const { zookeeper, plan, partitions: { leaderless, belowMinIsr } } = cluster;
+  const dead = unannouncedDeaths(cluster);
   return [
     !zookeeper.reachable && `ZooKeeper has been unreachable since ${clock(zookeeper.unreachableSince)}. No failover is possible.`,
     dead.length > 0 && `${areText(dead)} not responding.`,
+    ...knownCauses,
     leaderless > 0 && `${count(leaderless, 'partition')} ${has(leaderless)} no leader.`,
     belowMinIsr > 0 && `${count(belowMinIsr, 'partition')} ${belowMinIsr === 1 ? 'refuses' : 'refuse'} writes with acks=all.`,
-    others > 0 && [count(others, belowMinIsr > 0 ? 'more partition' : 'partition'), ' ', unbroken('under-replicated.')],
+    knownCauses.length === 0 && underReplication(cluster.partitions),
     ...leaderless + belowMinIsr > 0 ? [] : cluster.writeObstacles.map(asSentence),
     zookeeper.reachable && cluster.health.problems.length > 0 && `The brokers report ${count(cluster.health.problems.length, 'problem')}.`,
     plan?.stuck && 'The plan is stuck.'].filter(Boolean);
@@ -65,16 +80,16 @@ function explanations({ at, broker, zookeeper, metadata, partitions, plan, reass
 
 export function showHeadline(cluster) {
   const { controller, partitions, brokers, findings, health, unreadable, transactions, groups } = cluster;
-  const wrong = alarms(cluster), down = brokers.filter(broker => !broker.live).map(broker => broker.id);
-  const damaged = brokers.filter(broker => broker.live && broker.offline > 0).map(broker => broker.id);
-  const remarks = [down.length > 0 && `${areText(down)} down.`, damaged.length > 0 && `Replicas on ${brokersText(damaged)} are offline.`,
+  const isAffected = partitions.leaderless + partitions.underReplicated > partitions.copying, knownCauses = causes(cluster);
+  const wrong = alarms(cluster, isAffected ? knownCauses : []);
+  const remarks = [...isAffected ? [knownCauses.length > 0 && underReplication(partitions)] : knownCauses,
     ...operationsHeadline(cluster, areText), unevenLeaders(cluster),
     health.warnings.length > 0 && `The brokers report ${count(health.warnings.length, 'warning')}.`].filter(Boolean);
   show('verdict', wrong.map(sentence => make('b', {}, sentence, ' ')),
     wrong.length === 0 && state(cluster, false),
-    make('span', { class: 'remarks' }, wrong.length > 0 && state(cluster, true), remarks.map(sentence => ` ${sentence}`)));
+    make('span', { class: 'remarks' }, wrong.length > 0 && state(cluster, true), remarks.map(sentence => [' ', sentence])));
   show('facts', cluster.metadata !== 'unknown' && facts([
-    `${brokers.length - down.length - unannouncedDeaths(cluster).length} of ${count(brokers.length, 'broker')} live`, count(partitions.total, 'partition'),
+    `${brokers.filter(broker => broker.live).length - unannouncedDeaths(cluster).length} of ${count(brokers.length, 'broker')} live`, count(partitions.total, 'partition'),
     partitions.copying > 0 && `${number(partitions.copying)} being copied`,
     groups.lag > 0 && `consumer lag ${groups.uncommittedPartitions > 0 ? 'at least ' : ''}${count(groups.lag, 'record')}`,
     cluster.zookeeper.reachable && 'ZooKeeper connected',
@@ -83,8 +98,8 @@ export function showHeadline(cluster) {
   show('last-known', !cluster.zookeeper.reachable && make('p', { class: 'troubled' }, 'Conditions and leaders are as last known, before ZooKeeper became unreachable.'));
   show('findings', findings.map(each => make('p', { class: each.level === 'error' ? 'alarm' : 'soft' }, `${each.message} ${each.remedy}`)),
     health.problems.map(clause => make('p', { class: 'alarm' }, asSentence(clause))),
-    health.warnings.map(clause => make('p', { class: 'troubled' }, `Warning: ${clause}.`)),
     unreadable.map(reason => make('p', { class: 'alarm' }, reason)));
+  show('warnings', health.warnings.map(clause => make('p', { class: 'troubled' }, `Warning: ${clause}.`)));
   show('late', transactions?.late + transactions?.latePartitions > 0
     && make('p', { class: 'alarm' }, 'A transaction is late: read_committed consumers are blocked by it. See ', make('a', { href: '#/groups' }, 'Transactions'), '.'));
 }

@@ -17,7 +17,28 @@ const DISKS_PAUSE_MS = 2000;
 
 const STAGES = { elected: 'election', loaded: 'reading the state', decided: 'choosing leaders', committed: 'writing to ZooKeeper', announced: 'notifying brokers' };
 
+const WILDCARD = /^(0\.0\.0\.0|\[::\])$/, LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
+
 let lastResponseMs = Date.now(), disks = null;
+/** The last known address of each other broker's page, by id. */
+const otherPages = new Map();
+
+function rememberPages(cluster) {
+  for (const id of otherPages.keys()) if (!cluster.brokers.some(broker => broker.id === id && broker.live)) otherPages.delete(id);
+  for (const { id, live, page, address } of cluster.brokers) {
+    if (id === cluster.broker || !live || address === null || !/^https?:/.test(page)) continue;
+    const link = make('a', { href: page }), host = address.slice(0, address.lastIndexOf(':'));
+    if (WILDCARD.test(link.hostname)) link.hostname = host.includes(':') ? `[${host}]` : host;
+    // A browser on another machine cannot reach a loopback address.
+    if (!LOOPBACK.test(link.hostname) || LOOPBACK.test(location.hostname)) otherPages.set(id, link.href);
+  }
+}
+
+function silence() {
+  const links = [...otherPages].map(([id, href]) => [' ', make('a', { href }, `broker ${id}`)]);
+  return make('p', { class: 'alarm' }, `This broker has not responded since ${clock(lastResponseMs)}. The data below may be out of date.`,
+    links.length > 0 && [' Try another page:', links]);
+}
 
 function showTransactions({ transactions }) {
   if (transactions === null) return show('transactions', note('Not known yet.'));
@@ -39,10 +60,10 @@ function showTerms({ terms }) {
 async function refresh() {
   const cluster = await get('/cluster', { troubled: true, limit: 0 }).catch(() => null);
   byId('page').classList.toggle('is-stale', cluster === null);
-  show('silent', cluster === null && make('p', { class: 'alarm' },
-    `This broker has not responded since ${clock(lastResponseMs)}. The data below may be out of date; try another broker’s page.`));
+  show('silent', cluster === null && silence());
   if (cluster === null) return;
   lastResponseMs = Date.now();
+  rememberPages(cluster);
   document.title = `Regent ${cluster.clusterId}`;
   show('title', 'Cluster ', name(cluster.clusterId), `, seen by broker ${cluster.broker}`);
   showBrokers(cluster, disks);

@@ -4,6 +4,7 @@ export const number = value => value.toLocaleString('en');
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '' : 's'}`;
 export const list = ids => ids.length === 0 ? 'none' : ids.join(', ');
 export const brokersText = ids => `broker${ids.length === 1 ? '' : 's'} ${list(ids)}`;
+export const asSentence = clause => `${clause[0].toUpperCase()}${clause.slice(1)}.`;
 
 const rounded = value => value.toLocaleString('en', { maximumSignificantDigits: 3 });
 

@@ -80,6 +80,7 @@ public final class FakeBrokers implements BrokerAccess {
     public static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
     public static final long DISK_BYTES = 1_000_000_000;
     private static final int TAG_OF_WARNINGS = 20_003;
+    private static final int TAG_OF_PAGE = 20_006;
 
     /** A partition's log, the same on each replica. */
     public record Log(long start, long end, long bytes) {}
@@ -105,6 +106,9 @@ public final class FakeBrokers implements BrokerAccess {
 
     /** The warning in the health report of a broker. The others respond without a report, as Kafka does. */
     public final Map<Integer, String> warnings = new ConcurrentHashMap<>();
+
+    /** The URL of a broker's live page. */
+    public final Map<Integer, String> pages = new ConcurrentHashMap<>();
 
     public final Queue<Sent> sent = new ConcurrentLinkedQueue<>();
     public final AtomicInteger openClients = new AtomicInteger();
@@ -254,6 +258,9 @@ public final class FakeBrokers implements BrokerAccess {
         String warning = warnings.get(broker);
         if (warning != null) {
             response.unknownTaggedFields().add(new RawTaggedField(TAG_OF_WARNINGS, Utils.utf8(warning)));
+        }
+        if (pages.containsKey(broker)) {
+            response.unknownTaggedFields().add(new RawTaggedField(TAG_OF_PAGE, Utils.utf8(pages.get(broker))));
         }
         return new ApiVersionsResponse(response);
     }

@@ -13,6 +13,7 @@ import io.regent.metadata.ForeignRate;
 import io.regent.metadata.Incident.Stage;
 import io.regent.metadata.Incident.Step;
 import io.regent.metadata.IncidentEntry.LostContact;
+import io.regent.metadata.IncidentEntry.Outage;
 import io.regent.testing.Browser;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -164,14 +165,6 @@ class LivePageTest {
             browser.resize(
                     width,
                     ((Long) browser.driver().executeScript("return document.documentElement.scrollHeight")).intValue());
-            // The drawing follows the width with the next refresh.
-            Awaitility.await()
-                    .atMost(SOON)
-                    .until(
-                            () -> (Boolean)
-                                    browser.driver()
-                                            .executeScript(
-                                                    "const svg = document.getElementById('lanes'); return !svg.checkVisibility() || Math.abs(svg.viewBox.baseVal.width - svg.clientWidth) < 20"));
             browser.screenshot(SCREENSHOTS.resolve(state + "-" + width + ".png"));
             assertThat(browser.layoutFaults()).as("at %d px", width).isEmpty();
             assertThat(browser.brokenWords()).as("at %d px", width).isEmpty();
@@ -203,7 +196,7 @@ class LivePageTest {
         cluster.brokers.warnings.putAll(Map.of(2, "topics are on hold", 3, "the heap of broker 3 is nearly full"));
         browser.open(endpoint.url(), 1400, 900);
 
-        await("#findings", "Warning: the heap of broker 3 is nearly full.");
+        await("#warnings", "Warning: the heap of broker 3 is nearly full.");
         await("#findings", "Node 4 lacks a feature.");
         await("#verdict", "The brokers report 2 warnings.");
         assertThat(browser.text("#verdict")).startsWith("The brokers report 1 problem.");
@@ -237,8 +230,8 @@ class LivePageTest {
 
         await("#verdict", "53 more partitions under-replicated.");
         assertThat(browser.text("#verdict"))
-                .startsWith("12 partitions refuse writes with acks=all.")
-                .contains("Brokers 2, 3 are down.");
+                .startsWith("Brokers 2, 3 are down.")
+                .contains("12 partitions refuse writes with acks=all.");
         await("#topics tbody tr", "12 refusing writes");
         click("#topics .opener");
         await("#topics .details", "refuses writes, needs 2 in sync");
@@ -303,7 +296,7 @@ class LivePageTest {
         browser.open(endpoint.url(), 1400, 900);
 
         await("#verdict", "66 partitions under-replicated.");
-        await("#steps", "node 2 is declared dead");
+        await("#failover-cause", "Broker 2 is declared dead");
         await("#reassignments [data-key=orders-1]", "300 MB of 1 GB");
         await("#reassignments [data-key=orders-5]", "2.61 MB of 40.4 MB");
         await("#reassignments [data-key=orders-5]", "broker 2 is down");
@@ -364,8 +357,10 @@ class LivePageTest {
         cluster.announce(List.of(1, 3), orders(1, 3));
         browser.open(endpoint.url(), 1000, 900);
 
-        await("#steps", "node 3 is the controller");
-        assertThat(browser.text("#failover")).contains("node 2 is down", "all partitions have a leader");
+        await("#failover-title", "Last failover");
+        click("#timeline summary");
+        await("#steps", "broker 3 is the controller");
+        assertThat(browser.text("#failover")).contains("broker 2 is down", "all partitions have a leader");
     }
 
     @Test
@@ -382,14 +377,68 @@ class LivePageTest {
                 new Step(ms + 4_000, Stage.UNCLEAN_START, 2, 2),
                 new Step(ms + 5_000, Stage.IN_SYNC, 1, 2));
         browser.open(endpoint.url(), 1400, 900);
-        await("#failover-facts", "4 partitions had no working leader for about 90 ms");
+        await("#failover-outage", "4 partitions had no working leader for about 90 ms");
         await("#incidents", "about 90 ms");
-        assertThat(browser.driver().getPageSource()).contains(">no leader</text>");
+        click("#timeline summary");
         assertReadable("incidents");
 
         click("#incidents [data-key='1'] button");
         await("#failover-title", "Incident 1: false alarm");
-        await("#steps", "node 3 responds again");
+        await("#steps", "broker 3 responds again");
+
+        cluster.die(7);
+        await("#failover-title", "Incident 3: failure of node 7");
+    }
+
+    /** Returns an edge or the size of an element, in pixels. */
+    private static double box(String selector, String property) {
+        String script = "return document.querySelector(arguments[0]).getBoundingClientRect()[arguments[1]]";
+        return ((Number) browser.driver().executeScript(script, selector, property)).doubleValue();
+    }
+
+    @Test
+    void aHangIsShownFirstWithItsCauseAndWithTimesSinceTheFaultAndKeepsItsScaleAfterTheReturn() {
+        openShop();
+        cluster.operations = Optional.of(SampleOperations.justDied());
+        announceShop(1, 3);
+        long ms = System.currentTimeMillis();
+        cluster.record(
+                new Step(ms + 2_300, Stage.VERDICT, 2, 1, 0, "it does not respond to nodes [1, 3]"),
+                new Step(ms + 2_380, Stage.LEADERS_MOVED, 1, 1, 22, ""),
+                new Step(ms + 2_400, Stage.ANNOUNCED, 1, 1),
+                new Outage(2, ms, OptionalLong.of(ms + 2_400), 22, 1));
+        browser.open(endpoint.url(), 1280, 900);
+
+        await("#verdict b", "Broker 2 is down.");
+        await("#failover-outage", "22 partitions had no working leader for 2.4 s.");
+        assertThat(browser.text("#lanes")).containsSubsequence("fault", "0 ms", "declared dead", "2.3 s", "2.4 s");
+        assertThat(browser.text("#failover")).doesNotContain("node", "100 ms", "no leader");
+        assertThat(box("#whole", "bottom")).isLessThan(900);
+        assertThat(box("#lanes .dead", "left")).isEqualTo(box("#lanes .waits", "left"));
+
+        cluster.record(new Step(ms + 60_000, Stage.RESPONDS, 2, 1));
+        cluster.announce(List.of(1, 2, 3), List.of());
+        await("#verdict b", "Broker 2 is back.");
+        cluster.record(new Step(ms + 61_000, Stage.IN_SYNC, 1, 1));
+        await("#failover-facts", "the incident lasted");
+        assertThat(box("#lanes .waits", "width")).isGreaterThan(10 * box("#whole .waits", "width"));
+        await("#verdict b", "65 partitions under-replicated.");
+    }
+
+    @Test
+    void thePageOfADeadBrokerLinksToThePagesOfTheOthers() {
+        cluster.brokers.pages.putAll(Map.of(2, "http://127.0.0.1:9602/", 3, "https://0.0.0.0:9603/", 4, "no URL"));
+        cluster.brokers.warnings.putAll(Map.of(2, "two", 3, "three", 4, "four"));
+        cluster.announce(List.of(1, 2, 3, 4), orders(1, 2, 3));
+        browser.open(endpoint.url(), 1000, 900);
+        await("#verdict", "3 warnings");
+
+        endpoint.close();
+
+        await("#silent", "has not responded");
+        assertThat(browser.driver().findElements(By.cssSelector("#silent a")))
+                .extracting(link -> link.getDomAttribute("href"))
+                .containsExactlyInAnyOrder("http://127.0.0.1:9602/", "https://broker-3.example:9603/");
     }
 
     /** The nodes report an outage of ZooKeeper some seconds after its end, so it may get the higher number. */
@@ -404,7 +453,7 @@ class LivePageTest {
         browser.open(endpoint.url(), 1400, 900);
 
         await("#incidents", "Incident 2");
-        assertThat(browser.text("#steps")).contains("node 2 is declared dead");
+        assertThat(browser.text("#failover-cause")).contains("Broker 2 is declared dead");
     }
 
     @Test
@@ -575,7 +624,7 @@ class LivePageTest {
 
         await(
                 "#verdict",
-                "Broker 2 is down. Broker 3 is in maintenance. Broker 1 is draining, 12 replicas left. A plan is running.");
+                "12 partitions under-replicated. Broker 3 is in maintenance. Broker 1 is draining, 12 replicas left. A plan is running.");
         await("[data-broker='3']", "maintenance");
         await("[data-broker='1']", "draining, 12 left");
         await("#plan-progress", "1.5 GB of 6 GB");

@@ -71,8 +71,11 @@ class PromisedRoutesTest {
         cluster.terms = List.of(new PastTerm(1, 1, Map.of("elected", 5L)));
         cluster.operations = Optional.of(SampleOperations.state(true));
         cluster.zooKeeperUnreachableSinceMs = OptionalLong.of(1);
-        cluster.health = HealthReport.NONE.with(
-                List.of(UNCLASSIFIED.of("node 4 lacks a feature")), List.of(UNCLASSIFIED.of("topics are on hold")));
+        cluster.health = HealthReport.NONE
+                .withPage(Optional.of("http://127.0.0.1:9600/"))
+                .with(
+                        List.of(UNCLASSIFIED.of("node 4 lacks a feature")),
+                        List.of(UNCLASSIFIED.of("topics are on hold")));
         cluster.findings = List.of(
                 new Finding("code", Finding.Level.ERROR, "Message.", Optional.of("key"), List.of(2), "Remedy."));
         cluster.configure("orders", Map.of());

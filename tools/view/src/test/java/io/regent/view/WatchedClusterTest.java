@@ -537,6 +537,11 @@ class WatchedClusterTest {
                     .atMost(SOON)
                     .until(() -> browser.text("#verdict")
                             .equals("Broker " + controller + " is the controller. All partitions are healthy."));
+            Awaitility.await()
+                    .atMost(SOON)
+                    .untilAsserted(
+                            () -> assertThat(cluster(watched).get("brokers").findValuesAsText("page"))
+                                    .contains(victim.page));
             browser.driver().executeScript(NOTE_NEXT_CONTROLLER, controller);
 
             long killedMs = System.currentTimeMillis();
@@ -546,7 +551,7 @@ class WatchedClusterTest {
             System.out.println("The page named the new controller " + (changedMs - killedMs) + " ms after the kill.");
             Awaitility.await()
                     .atMost(SOON)
-                    .until(() -> browser.text("#steps").contains("node " + controller + " is declared dead"));
+                    .until(() -> browser.text("#incidents").contains("broker " + controller + " is declared dead"));
             assertThat(browser.text("#verdict"))
                     .contains("Broker " + cluster(watched).at("/controller/id").asInt() + " is the controller");
             browser.screenshot(Path.of("target", "screenshots", "failover.png"));

@@ -32,6 +32,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param space the replicas whose disk is short of space
  * @param controllerObstacles the codes of what keeps the node from taking over as the controller; absent from Kafka's
  *     brokers and from Regent 1.0.0
+ * @param page the URL of the node's admin endpoint, if it has one and the client may describe the cluster
  */
 public record HealthReport(
         boolean stalled,
@@ -40,7 +41,8 @@ public record HealthReport(
         List<HealthFinding> warnings,
         List<PartitionWarning> partitionWarnings,
         ReplicaSpace space,
-        Optional<List<String>> controllerObstacles) {
+        Optional<List<String>> controllerObstacles,
+        Optional<String> page) {
     /** One of the {@link #controllerObstacles}. The others are codes of {@code regent check}. */
     public static final String NO_CONTROLLER_ROLE = "no-controller-role";
 
@@ -67,7 +69,15 @@ public record HealthReport(
     }
 
     public HealthReport(boolean stalled, List<HealthFinding> obstacles) {
-        this(stalled, obstacles, List.of(), List.of(), List.of(), ReplicaSpace.AMPLE, Optional.empty());
+        this(
+                stalled,
+                obstacles,
+                List.of(),
+                List.of(),
+                List.of(),
+                ReplicaSpace.AMPLE,
+                Optional.empty(),
+                Optional.empty());
     }
 
     public static HealthReport ofStall(int brokerId) {
@@ -93,7 +103,8 @@ public record HealthReport(
                 Stream.concat(warnings.stream(), moreWarnings.stream()).toList(),
                 partitionWarnings,
                 space,
-                controllerObstacles);
+                controllerObstacles,
+                page);
     }
 
     /** Adds warnings that only a client with the right to describe the partition's topic receives. */
@@ -108,15 +119,22 @@ public record HealthReport(
                 warnings,
                 Stream.concat(partitionWarnings.stream(), more).toList(),
                 space,
-                controllerObstacles);
+                controllerObstacles,
+                page);
     }
 
     public HealthReport withSpace(ReplicaSpace found) {
-        return new HealthReport(stalled, obstacles, problems, warnings, partitionWarnings, found, controllerObstacles);
+        return new HealthReport(
+                stalled, obstacles, problems, warnings, partitionWarnings, found, controllerObstacles, page);
     }
 
     public HealthReport withControllerObstacles(Optional<List<String>> codes) {
-        return new HealthReport(stalled, obstacles, problems, warnings, partitionWarnings, space, codes);
+        return new HealthReport(stalled, obstacles, problems, warnings, partitionWarnings, space, codes, page);
+    }
+
+    public HealthReport withPage(Optional<String> url) {
+        return new HealthReport(
+                stalled, obstacles, problems, warnings, partitionWarnings, space, controllerObstacles, url);
     }
 
     /** Returns all findings. One that is both a problem and a warning appears once. */
@@ -154,14 +172,16 @@ public record HealthReport(
                 .toList();
         return visible(
                 access.allowsEach(AclOperation.DESCRIBE, ResourceType.TOPIC, topics, topic -> topic),
-                all.stream().anyMatch(finding -> !finding.clients().isEmpty())
+                (page.isPresent()
+                                || all.stream()
+                                        .anyMatch(finding -> !finding.clients().isEmpty()))
                         && access.allowsOnCluster(AclOperation.DESCRIBE));
     }
 
-    private HealthReport visible(Predicate<String> describable, boolean namesClients) {
+    private HealthReport visible(Predicate<String> describable, boolean describesCluster) {
         UnaryOperator<HealthFinding> restricted = finding -> finding.withTopics(
                         finding.topics().stream().filter(describable).toList())
-                .withClients(namesClients ? finding.clients() : List.of());
+                .withClients(describesCluster ? finding.clients() : List.of());
         return new HealthReport(
                 stalled,
                 obstacles.stream().map(restricted).toList(),
@@ -170,7 +190,8 @@ public record HealthReport(
                         .toList(),
                 List.of(),
                 space.ofTopics(describable),
-                controllerObstacles);
+                controllerObstacles,
+                page.filter(url -> describesCluster));
     }
 
     private Stream<HealthFinding> partitionWarningsOf(Predicate<String> describable) {

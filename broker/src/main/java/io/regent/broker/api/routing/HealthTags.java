@@ -34,6 +34,7 @@ final class HealthTags {
     private static final int TAG_OF_WARNINGS = 20_003;
     static final int TAG_OF_VALUES = 20_004;
     private static final int TAG_OF_CONTROLLER_OBSTACLES = 20_005;
+    private static final int TAG_OF_PAGE = 20_006;
 
     private static final Type STRINGS = new ArrayOf(Type.STRING);
     private static final Schema FINDING = new Schema(
@@ -76,9 +77,16 @@ final class HealthTags {
                         .add(new RawTaggedField(
                                 TAG_OF_CONTROLLER_OBSTACLES,
                                 String.join("\n", codes).getBytes(UTF_8))));
+        report.page()
+                .ifPresent(url ->
+                        response.unknownTaggedFields().add(new RawTaggedField(TAG_OF_PAGE, url.getBytes(UTF_8))));
     }
 
     static HealthReport read(ApiVersionsResponseData response) {
+        return readFindings(response).withPage(field(response, TAG_OF_PAGE).map(url -> new String(url, UTF_8)));
+    }
+
+    private static HealthReport readFindings(ApiVersionsResponseData response) {
         boolean stalled = !ofLines(response, TAG_OF_STALL).isEmpty();
         Optional<byte[]> bytes = field(response, TAG_OF_VALUES);
         if (bytes.isEmpty()) {

@@ -63,6 +63,19 @@ class HealthReportTest {
     }
 
     @Test
+    void onlyThoseWhoMayDescribeTheClusterLearnTheAddressOfThePage() {
+        HealthReport report = HealthReport.NONE.withPage(Optional.of("http://127.0.0.1:9600/"));
+        ApiVersionsResponseData allowed = new ApiVersionsResponseData();
+        ApiVersionsResponseData denied = new ApiVersionsResponseData();
+
+        report.addTo(allowed, new Access(Optional.empty(), null));
+        report.addTo(denied, new Access(Optional.of(new DescribesOrders()), null));
+
+        assertThat(HealthReport.in(allowed)).isEqualTo(report);
+        assertThat(HealthReport.in(denied).page()).isEmpty();
+    }
+
+    @Test
     void warningsBeyondTheLimitAreOnlyCounted() {
         assertThat(received(HealthReport.NONE.withPartitionWarnings(warnings("orders", 50))))
                 .hasSize(HealthReport.MAX_PARTITION_WARNINGS + 1)

@@ -13,9 +13,10 @@ import java.util.stream.Stream;
 /**
  * The steps of an incident that belong to one election.
  *
+ * @param faultMs the time of the fault or stop, from which the printed times count; since 1970
  * @param steps the fault or stop just before it if there was one, the election, and the start of the term
  */
-public record LastElection(int incident, List<Incident.Step> steps) {
+public record LastElection(int incident, long faultMs, List<Incident.Step> steps) {
     /** An incident lasts while a broker is away, so an older step than this is unrelated to the election. */
     private static final long MAX_LEAD_MS = 5_000;
 
@@ -24,7 +25,8 @@ public record LastElection(int incident, List<Incident.Step> steps) {
         return log.incidents().reversed().stream()
                 .flatMap(incident -> incident.steps().stream()
                         .filter(step -> step.stage() == Incident.Stage.ELECTED && step.epoch() == holder.epoch())
-                        .map(elected -> new LastElection(incident.number(), around(elected, incident.steps()))))
+                        .map(elected -> around(elected, incident.steps()))
+                        .map(steps -> new LastElection(incident.number(), incident.faultMs(steps.getFirst()), steps)))
                 .findFirst();
     }
 
@@ -45,8 +47,8 @@ public record LastElection(int incident, List<Incident.Step> steps) {
 
     public List<String> lines() {
         List<String> lines = new ArrayList<>(List.of("Last election (incident " + incident + "):"));
-        steps.forEach(step -> lines.add("%8s  %s"
-                .formatted(IncidentText.duration(step.atMs() - steps.getFirst().atMs()), IncidentText.text(step))));
+        steps.forEach(step ->
+                lines.add("%8s  %s".formatted(IncidentText.duration(step.atMs() - faultMs), IncidentText.text(step))));
         return lines;
     }
 

@@ -61,8 +61,9 @@ public final class IncidentLanes {
         Optional<State> state = Optional.empty();
         for (Step step : incident.steps()) {
             Optional<State> next = after(step, node, state);
-            long ms = step.atMs() - incident.beganMs();
             if (!next.equals(state)) {
+                long earliestMs = spans.isEmpty() ? 0 : spans.getLast().fromMs();
+                long ms = Math.max(earliestMs, sinceMs(incident, step, spans.isEmpty()) - incident.beganMs());
                 state.ifPresent(
                         ended -> spans.add(new Span(ended, spans.removeLast().fromMs(), OptionalLong.of(ms))));
                 next.ifPresent(begun -> spans.add(new Span(begun, ms, OptionalLong.empty())));
@@ -70,6 +71,12 @@ public final class IncidentLanes {
             state = next;
         }
         return spans;
+    }
+
+    /** A node is down since its fault. A controller that works without having been elected had the role all along. */
+    private static long sinceMs(Incident incident, Step step, boolean isFirstOfNode) {
+        boolean wasController = isFirstOfNode && !step.stage().isOfNode() && step.stage() != Stage.ELECTED;
+        return wasController ? incident.beganMs() : incident.faultMs(step);
     }
 
     private static Optional<State> after(Step step, int node, Optional<State> state) {

@@ -1,6 +1,5 @@
 package io.regent.admin.health;
 
-import com.google.common.collect.ImmutableMap;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonValues;
@@ -14,13 +13,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** An incident in words and as JSON, for the commands, the report and the live page. Pure. */
 public final class IncidentText {
     public static final String SCOPE =
-            "Times are the controller's, and count from the first missed response or other sign of the incident. Clients may have waited longer.";
+            "Times are the controller's, and count from the first sign of the fault or stop. Clients may have waited longer.";
+
+    /** A line of an incident's timeline, with its time since the incident began. */
+    public record Row(long afterMs, String stage, String text) {}
 
     private IncidentText() {}
+
+    /** The steps, preceded by the fault if it happened before the first of them. */
+    public static List<Row> timeline(Incident incident) {
+        long beganMs = incident.beganMs();
+        List<Row> rows = new ArrayList<>();
+        if (beganMs < incident.steps().getFirst().atMs()) {
+            rows.add(new Row(0, "fault", "first sign of the fault"));
+        }
+        incident.steps().forEach(step -> rows.add(new Row(step.atMs() - beganMs, label(step.stage()), text(step))));
+        return rows;
+    }
 
     /** To the millisecond below a second, and to a tenth of a second below a minute. */
     public static String duration(long ms) {
@@ -89,30 +103,28 @@ public final class IncidentText {
                         .orElse("");
     }
 
-    /** Its headline, its other durations, and its numbers of partitions. */
+    /** Its headline, those of its counts that are not zero, and its duration. */
     public static List<String> facts(Incident incident, long nowMs) {
-        List<String> facts = new ArrayList<>(List.of(headline(incident, nowMs)));
-        incident.failoverMs().ifPresent(ms -> facts.add("first new leaders after " + duration(ms)));
-        facts.add(
-                incident.hasEnded()
-                        ? "over after " + duration(incident.lastMs() - incident.beganMs())
-                        : "not over yet");
-        facts.add("partitions: " + Units.number(incident.partitions(Stage.LEADERS_MOVED)) + " moved, "
-                + Units.number(incident.partitions(Stage.WAITING)) + " waited, "
-                + Units.number(incident.partitions(Stage.LEADERLESS)) + " had no leader");
-        ImmutableMap.of(
-                        "unclean election",
-                        incident.partitions(Stage.UNCLEAN_ELECTION),
-                        "log comparison",
-                        incident.partitions(Stage.LOGS_COMPARED),
-                        "omitted step",
-                        incident.omitted())
-                .forEach((noun, count) -> {
-                    if (count > 0) {
-                        facts.add(Units.count(count, noun));
-                    }
-                });
-        return facts;
+        return Stream.of(
+                        Optional.of(headline(incident, nowMs)),
+                        counted(incident.partitions(Stage.LEADERS_MOVED), "leader change"),
+                        counted(incident.partitions(Stage.WAITING), "ISR")
+                                .map(isrs -> isrs + " kept an unresponsive broker"),
+                        counted(incident.partitions(Stage.LEADERLESS), "partition")
+                                .map(partitions -> partitions + " had no replica that could take over"),
+                        counted(incident.partitions(Stage.UNCLEAN_ELECTION), "unclean election"),
+                        counted(incident.partitions(Stage.LOGS_COMPARED), "log comparison"),
+                        counted(incident.omitted(), "omitted step"),
+                        Optional.of(
+                                incident.hasEnded()
+                                        ? "the incident lasted " + duration(incident.lastMs() - incident.beganMs())
+                                        : "the incident lasts until all replicas are in sync"))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<String> counted(int count, String noun) {
+        return count == 0 ? Optional.empty() : Optional.of(Units.count(count, noun));
     }
 
     public static String text(Step step) {
@@ -133,7 +145,7 @@ public final class IncidentText {
             case ELECTED -> node + " is the controller, with epoch " + step.epoch();
             case LOADED -> "the controller has read the cluster";
             case DECIDED -> "the controller has chosen leaders and ISRs";
-            case LEADERS_MOVED -> "ZooKeeper has a new leader for " + partitions;
+            case LEADERS_MOVED -> "the controller has stored a new leader for " + partitions;
             case LEADERS_BACK -> "the former leader is back for " + partitions;
             case ZOOKEEPER_LOST -> "ZooKeeper does not respond to " + step.detail();
             case ZOOKEEPER_BACK -> "ZooKeeper responds again";

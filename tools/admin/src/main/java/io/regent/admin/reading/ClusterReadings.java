@@ -4,6 +4,7 @@ import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ExecutorService;
@@ -21,7 +22,7 @@ public final class ClusterReadings implements AutoCloseable {
     private final Reading<Groups> groups;
     private final Reading<Groups> ownGroups;
     private final Reading<Logs> logs;
-    private final Reading<List<HealthReport>> health;
+    private final Reading<Map<Integer, HealthReport>> health;
 
     /** @param clockMs a monotonic clock, with any origin */
     public ClusterReadings(BrokerInsight node, LongSupplier clockMs) {
@@ -69,8 +70,8 @@ public final class ClusterReadings implements AutoCloseable {
         return logs;
     }
 
-    /** The reports of the other brokers. */
-    public Reading<List<HealthReport>> health() {
+    /** The reports of the other brokers, by id. */
+    public Reading<Map<Integer, HealthReport>> health() {
         return health;
     }
 

@@ -8,13 +8,14 @@ import io.regent.broker.metadata.MetadataSnapshot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /** Reads the {@link HealthReport} of each other live broker. A broker that does not respond in time has no report. */
-final class HealthSource implements Reading.Source<List<HealthReport>> {
+final class HealthSource implements Reading.Source<Map<Integer, HealthReport>> {
     private final int self;
     private final Supplier<Optional<VisibleMetadata>> layouts;
     private final BrokerCalls brokers;
@@ -26,7 +27,7 @@ final class HealthSource implements Reading.Source<List<HealthReport>> {
     }
 
     @Override
-    public Optional<List<HealthReport>> read() throws InterruptedException {
+    public Optional<Map<Integer, HealthReport>> read() throws InterruptedException {
         Optional<VisibleMetadata> layout = layouts.get();
         if (layout.isEmpty()) {
             return Optional.empty();
@@ -37,8 +38,7 @@ final class HealthSource implements Reading.Source<List<HealthReport>> {
                 .filter(id -> id != self)
                 .toList();
         Question<HealthReport> question = new Question<>("health", 0, HealthSource::reportOf);
-        return Optional.of(List.copyOf(
-                brokers.ask(question, now, others, new ArrayList<>()).values()));
+        return Optional.of(brokers.ask(question, now, others, new ArrayList<>()));
     }
 
     private static HealthReport reportOf(Peer broker) throws IOException {

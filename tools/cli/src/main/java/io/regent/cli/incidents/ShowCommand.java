@@ -55,11 +55,8 @@ final class ShowCommand implements Runnable {
         }
         long nowMs = System.currentTimeMillis();
         TextTable table = new TextTable("AFTER", "STAGE", "WHAT");
-        incident.steps()
-                .forEach(step -> table.row(
-                        Units.number(step.atMs() - incident.beganMs()) + " ms",
-                        IncidentText.label(step.stage()),
-                        IncidentText.text(step)));
+        IncidentText.timeline(incident)
+                .forEach(row -> table.row(Units.number(row.afterMs()) + " ms", row.stage(), row.text()));
         List<String> lines = new ArrayList<>(List.of(
                 IncidentText.title(incident) + ", " + IncidentText.began(incident),
                 "  " + IncidentText.summary(incident),

@@ -37,7 +37,8 @@ class IncidentsCommandTest {
                             .at("/incidents/0/ended")
                             .isNumber());
             assertThat(cluster.run("incidents show 1").exitsWith(0).out())
-                    .containsSubsequence("controlled restart", "1 moved", "is the controller", "all ISRs are whole");
+                    .containsSubsequence(
+                            "controlled restart", "1 leader change", "is the controller", "all ISRs are whole");
             assertThat(cluster.run("incidents show 2").exitsWith(1).err()).contains("there is no incident 2");
             assertThat(cluster.run("incidents --json show 1").exitsWith(1).err())
                     .contains("give the options after");

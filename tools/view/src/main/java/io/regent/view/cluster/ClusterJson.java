@@ -28,7 +28,9 @@ import io.regent.metadata.IncidentLog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -57,7 +59,7 @@ public final class ClusterJson implements AutoCloseable {
 
     private final BrokerInsight broker;
     private final Supplier<HealthReport> health;
-    private final Reading<List<HealthReport>> healthOfOthers;
+    private final Reading<Map<Integer, HealthReport>> healthOfOthers;
     private final ClusterHistory history;
     private final Terms terms;
     private final ClusterGauges gauges;
@@ -119,8 +121,16 @@ public final class ClusterJson implements AutoCloseable {
         Overview overview = history.overview();
         MetadataSnapshot now = overview.snapshot();
         OptionalLong cutOffMs = broker.zooKeeperUnreachableSinceMs().get();
+        Map<Integer, HealthReport> reports = new LinkedHashMap<>();
+        reports.put(broker.brokerId(), health.get().unrestricted());
+        healthOfOthers.get().ifPresent(sample -> reports.putAll(sample.value()));
         var brokers = Maps.transformEntries(
-                overview.brokers(), (id, load) -> broker(id, load, now).with(OperationsJson.marks(operations, id)));
+                overview.brokers(),
+                (id, load) -> broker(id, load, now)
+                        .with(
+                                "page",
+                                reports.getOrDefault(id, HealthReport.NONE).page())
+                        .with(OperationsJson.marks(operations, id)));
         Document.of("at", System.currentTimeMillis())
                 .with("clusterId", broker.clusterId())
                 .with("broker", broker.brokerId())
@@ -133,7 +143,7 @@ public final class ClusterJson implements AutoCloseable {
                                 : null)
                 .with("findings", Lists.transform(broker.controller().findings(), ClusterJson::finding))
                 .with("writeObstacles", HealthFinding.sentences(health.get().obstacles()))
-                .with("health", healthOfAll())
+                .with("health", health(HealthReports.of(List.copyOf(reports.values()))))
                 .with("brokers", brokers.values())
                 .with("partitions", partitions(overview, query))
                 .with("reassignments", RouteFields.objects(moving.join(), move -> ReassignmentsJson.of(move, now)))
@@ -183,10 +193,7 @@ public final class ClusterJson implements AutoCloseable {
         return isOutdated ? "outdated" : "current";
     }
 
-    private Document healthOfAll() {
-        HealthReports reports = HealthReports.of(
-                        healthOfOthers.get().map(Reading.Sample::value).orElse(List.of()))
-                .with(health.get().unrestricted());
+    private static Document health(HealthReports reports) {
         List<HealthFinding> problems = Stream.of(reports.stalls(), reports.independentObstacles(), reports.problems())
                 .flatMap(List::stream)
                 .toList();

@@ -10,10 +10,8 @@ import io.regent.lab.report.Html;
 import io.regent.lab.report.LaneChart;
 import io.regent.lab.report.Report;
 import io.regent.metadata.Incident;
-import io.regent.metadata.Incident.Stage;
-import io.regent.metadata.Incident.Step;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -24,7 +22,7 @@ public final class IncidentReport {
     public static Report of(Incident incident, long nowMs) {
         List<String> facts = IncidentText.facts(incident, nowMs);
         Block headline = new Block.Headline(
-                List.of(sentence(facts.getFirst()), sentence(IncidentText.summary(incident))),
+                List.of(tag("span", sentence(facts.getFirst())), tag("span", sentence(IncidentText.summary(incident)))),
                 facts.subList(1, facts.size()),
                 List.of());
         return new Report(
@@ -44,13 +42,12 @@ public final class IncidentReport {
                 .orElse(lastMs);
         LaneChart failover = RoundHtml.chartUntil(failoverMs);
         failover.group("Stages", "after");
-        Set<Stage> marked = EnumSet.noneOf(Stage.class);
+        Set<String> marked = new HashSet<>();
         List<Html> steps = new ArrayList<>();
-        for (Step step : incident.steps()) {
-            long ms = step.atMs() - incident.beganMs();
-            steps.add(RoundHtml.step(ms, IncidentText.label(step.stage()), IncidentText.text(step)));
-            if (ms <= failoverMs && marked.add(step.stage())) {
-                failover.mark(IncidentText.label(step.stage()), (double) ms);
+        for (IncidentText.Row row : IncidentText.timeline(incident)) {
+            steps.add(RoundHtml.step(row.afterMs(), row.stage(), row.text()));
+            if (row.afterMs() <= failoverMs && marked.add(row.stage())) {
+                failover.mark(row.stage(), (double) row.afterMs());
             }
         }
         failover.group("Nodes", "");
@@ -77,7 +74,7 @@ public final class IncidentReport {
             chart.lane(
                     "no leader",
                     IncidentLanes.withoutLeader(incident).stream()
-                            .map(IncidentReport::bar)
+                            .map(span -> bar(span, Colour.WAITS))
                             .toList(),
                     IncidentText.duration(longest.lengthMs(nowMs)));
         });
@@ -90,6 +87,10 @@ public final class IncidentReport {
             case DOWN -> Colour.FAILED;
             case RETURNING -> Colour.RETURNS;
         };
+        return bar(span, colour);
+    }
+
+    private static LaneChart.Bar bar(IncidentLanes.Span span, Colour colour) {
         return new LaneChart.Bar((double) span.fromMs(), (double) span.toMs().orElse(Long.MAX_VALUE), colour);
     }
 }

@@ -81,11 +81,12 @@
     <yammer.version>2.2.0</yammer.version>
     <dropwizard.version>4.2.40</dropwizard.version>
     <snappy.version>1.1.10.13</snappy.version>
-    <lz4.version>1.16.0</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
     <zstd.version>1.6.0-3</zstd.version>
     <jose4j.version>0.9.7</jose4j.version>
     <asm.version>9.11.1</asm.version>
     <kerby.version>2.1.2</kerby.version>
+    <!-- The test kit is promised to work with JUnit 5. -->
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
@@ -478,7 +479,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.0</version>
+          <!-- Update it together with plexus-compiler-javac-errorprone, which must match its version of Plexus Compiler. -->
+          <version>3.14.1</version>
           <configuration>
             <release>21</release>
             <parameters>true</parameters>
@@ -552,12 +554,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -567,23 +569,25 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
+          <!-- Version 3.2.0 warns of every Maven property when a target exports its own. -->
           <version>3.1.0</version>
         </plugin>
         <!-- Unlike Ant, this plugin knows the toolchain. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.1</version>
+          <!-- Newer versions do not run on Maven 3.8. -->
+          <version>3.6.4</version>
           <configuration>
             <executable>${java.command}</executable>
           </configuration>
@@ -595,7 +599,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <goals>
@@ -611,7 +615,8 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.7.3</version>
+        <!-- Newer versions do not run on Maven 3.8. -->
+        <version>1.8.0</version>
         <executions>
           <execution>
             <phase>verify</phase>
@@ -630,7 +635,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <executions>
           <execution>
             <goals>

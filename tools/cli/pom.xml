@@ -65,7 +65,7 @@
     <dependency>
       <groupId>commons-cli</groupId>
       <artifactId>commons-cli</artifactId>
-      <version>1.9.0</version>
+      <version>1.11.0</version>
       <scope>runtime</scope>
     </dependency>
     <!-- Regent uses no Scala. Plug-ins such as Open Policy Agent's expect these libraries from their broker. -->

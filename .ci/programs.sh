@@ -60,7 +60,7 @@ type chromium chromedriver >/dev/null 2>&1 || install chromium chromium-driver
 type prometheus promtool >/dev/null 2>&1 || install prometheus
 
 # The commands of the guides.
-type curl openssl >/dev/null 2>&1 || install curl openssl
+type curl lsof openssl >/dev/null 2>&1 || install curl lsof openssl
 
 # The completion scripts.
 command -v zsh >/dev/null || install zsh

@@ -25,7 +25,8 @@ class FailoverTutorialsIT {
 
     private static final String DRILL_LINES = """
             Starting ZooKeeper and 3 brokers of Regent
-            12 partitions, 3 replicas, min.insync.replicas 2; 600 records/s with acks=all, idempotent
+            12 partitions, 3 replicas, min.insync.replicas 2
+            Load: 600 records/s with acks=all, idempotent
             Kill 1 of 1: kill -9 broker #, the controller in epoch #, leader of # of 12 partitions
             0 ms killed broker # (kill -9 #)
             # ms noticed by a client: its connection to broker # closed
@@ -37,10 +38,10 @@ class FailoverTutorialsIT {
             # ms restarted broker # (pid #)
             # ms in the ISR broker #, for all of its partitions
             # ms leaders back the preferred replicas lead
-            Longest time between two acknowledged writes, by partition
+            Longest wait for a write # ms
             Records lost 0
             What applications saw
-            kill: as expected, a controller is elected, and no partition waits longer than # ms for a write
+            kill: as expected, writes waited up to # ms (limit: # ms)
             Nothing acknowledged was lost.
             """;
 
@@ -63,12 +64,11 @@ class FailoverTutorialsIT {
         unpacked = UnpackedPackage.in(directory, "my regent");
     }
 
-    /** The page's first command takes a minute and changes only the speed, so it is left to the long test. */
     @Test
     @Tag("thorough")
     void theDrillPrintsTheTimelineThatItsTutorialExplains() throws Exception {
         List<String> commands = commands("drill");
-        assertThat(commands).hasSize(2).startsWith("bin/regent prepare");
+        assertThat(commands).hasSize(1);
 
         // The drill's own limit is one of speed, which a busy machine may miss.
         String printed = run(commands.getLast() + " --expect 2m");
@@ -83,14 +83,13 @@ class FailoverTutorialsIT {
     void theComparisonPrintsTheResultThatItsTutorialExplains() throws Exception {
         unpacked.install(List.of("tar", "gzip"));
         String withCache = "export REGENT_CACHE_DIR=\"$PWD/cache\"; unset REGENT_JVM_OPTS; ";
-        assertShownAndPrinted(
-                "Prepared: ", "drill", run(withCache + commands("drill").getFirst()));
         List<String> commands = commands("kraft");
-        assertThat(commands).hasSize(3);
+        assertThat(commands).hasSize(4);
 
-        assertThat(commands.getFirst().lines()).containsExactly(fakeDownload("kafka-3.9"), fakeDownload("kafka-4"));
-        assertThat(run(commands.get(1))).isEmpty();
-        String printed = run(withCache + commands.getLast().replace("--rounds 3", "--rounds 1"));
+        assertThat(commands.get(1).lines()).containsExactly(fakeDownload("kafka-3.9"), fakeDownload("kafka-4"));
+        assertThat(run(commands.get(2))).isEmpty();
+        String comparison = commands.getFirst().replace("--rounds 3", "--rounds 1");
+        String printed = run(withCache + comparison + " " + commands.getLast());
 
         assertShownAndPrinted(COMPARISON_LINES, "kraft", printed);
         assertThat(unpacked.home().resolve("compare.html")).content().contains("The longest wait for a write");

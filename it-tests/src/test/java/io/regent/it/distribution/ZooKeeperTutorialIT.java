@@ -1,37 +1,53 @@
 package io.regent.it.distribution;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Maps;
+import com.google.common.io.Resources;
 import io.regent.it.fixtures.Guide;
 import io.regent.it.fixtures.Guide.Step;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.local.FreePorts;
+import io.regent.testing.Programs;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the numbered steps of the package's own copy of the tutorial as one script, on other ports. */
+/**
+ * Runs the package's own copies of the first tutorial and of its sequel, which moves a replica, on other ports. Like a
+ * reader, the test gives each command a terminal, and continues when it has printed what the page shows.
+ */
 @Tag("thorough")
 class ZooKeeperTutorialIT {
-    private static final Pattern PORT = Pattern.compile("\\b(2181|909[234])\\b");
+    private static final Pattern PORT = Pattern.compile("\\b(2181|1?909[234])\\b");
     private static final List<String> RECORDS = List.of("alice:tea", "bob:coffee", "carol:juice", "dave:water");
 
-    /** After a failed command the shell kills the servers itself, since they are nobody's descendants once it ends. */
-    private static final String PREAMBLE = """
-            set -e
-            trap '[ $? = 0 ] || kill -9 $(cat data/tutorial/*.pid)' EXIT
-            """;
+    private static final Pattern RUNS_UNTIL_STOPPED =
+            Pattern.compile("^bin/regent (zookeeper|broker|controller --watch) ");
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Pattern SUCCESSOR = Pattern.compile("node [23] has won the election, with epoch 2");
+    private static final Duration TIMEOUT = ItCluster.TIMEOUT.multipliedBy(2);
 
     /** A pause of a busy machine must not cause a further election. The kill is detected without these timeouts. */
     private static final String TIMES = """
@@ -41,76 +57,148 @@ class ZooKeeperTutorialIT {
             """;
 
     private final Map<String, Integer> ports =
-            Maps.toMap(List.of("2181", "9092", "9093", "9094"), port -> TestPorts.next());
+            Maps.toMap(List.of("2181", "9092", "9093", "9094", "19092", "19093", "19094"), port -> TestPorts.next());
+
+    private final Deque<Step> steps = new ArrayDeque<>();
+    private final List<Terminal> terminals = new ArrayList<>();
 
     @TempDir
     private Path directory;
 
-    @Test
-    void theStepsPrintWhatThePageShowsAndLeaveNothingBehind() throws Exception {
-        UnpackedPackage unpacked = UnpackedPackage.in(directory, "my regent")
-                .install(List.of("grep", "head", "mkdir", "rm", "sleep", "sort"));
+    private UnpackedPackage unpacked;
+
+    private record Terminal(Process process, Path output) {
+        String printed() throws IOException {
+            return new String(Files.readAllBytes(output), UTF_8);
+        }
+
+        void awaitOutput(Consumer<String> assertion) {
+            await().atMost(TIMEOUT).untilAsserted(() -> assertion.accept(printed()));
+        }
+
+        int awaitExit() throws Exception {
+            boolean ended = process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(ended).as("the command has ended after:%n%s", printed()).isTrue();
+            return process.exitValue();
+        }
+    }
+
+    @BeforeEach
+    void unpackAndReadThePages() throws Exception {
+        unpacked = UnpackedPackage.in(directory, "my regent").install(List.of("rm"));
+        Files.createSymbolicLink(
+                unpacked.tools().resolve("lsof"), Programs.find("lsof").toPath());
         adapt(unpacked.home().resolve("conf"));
-        String page = Files.readString(unpacked.home().resolve("docs/tutorial/zookeeper.md"));
-        List<Step> steps = Guide.steps(page.substring(0, page.indexOf("## If a port is taken")));
-        assertKeyLines(steps.stream().map(Step::output).collect(Collectors.joining()));
+        String page = page("zookeeper");
+        int cleanUp = page.indexOf("## 7. Clean up");
+        steps.addAll(Guide.steps(page.substring(0, cleanUp) + page("replica") + page.substring(cleanUp)));
+    }
 
-        assertKeyLines(run(unpacked, steps.stream().map(Step::block).collect(Collectors.joining())));
+    @AfterEach
+    void closeTerminals() throws Exception {
+        for (Terminal terminal : terminals) {
+            terminal.process().descendants().forEach(ProcessHandle::destroyForcibly);
+            terminal.process().destroyForcibly().waitFor();
+        }
+    }
 
+    @Test
+    void theStepsPrintWhatThePagesShowAndLeaveNothingBehind() throws Exception {
+        next("ZooKeeper serves on");
+        Terminal first = next("Broker 1 serves on", "[Controller id=1 epoch=1] elected in");
+        next("Broker 2 serves on", "standing by: /controller is held by broker 1");
+        next("Broker 3 serves on", "standing by: /controller is held by broker 1");
+        awaitLivePages(List.of(1, 2, 3), 0, 0);
+        Terminal watch = next("node 1 is the controller, with epoch 1");
+        next("{\"version\":2,\"brokerid\":1,");
+        next("Created topic orders: 3 partitions, replication factor 3.", "Wrote 3 records to orders.");
+        String readBefore = next().printed();
+        awaitLivePages(List.of(1, 2, 3), 53, 0);
+
+        killTheController(first, watch);
+        // The offsets must be replicated too. Otherwise the group would survive two kills of three by luck.
+        awaitLivePages(List.of(2, 3), 53, 53);
+        String readAfter = next("Wrote 1 record to orders.").printed();
+        assertThat(records(readBefore + readAfter)).containsExactlyInAnyOrderElementsOf(RECORDS);
+        assertThat(page("zookeeper")).contains("<" + livePage(2) + ">");
+        assertThat(get(livePage(2))).contains("<title>Regent");
+
+        next("Broker 1 serves on", "standing by: /controller is held by broker");
+        next("in sync and leading again: broker 1");
+        awaitLivePages(List.of(1, 2, 3), 53, 0);
+        moveAReplica();
+
+        closeTerminals();
+        next();
+        assertThat(steps).isEmpty();
         assertThat(unpacked.home().resolve("data")).isEmptyDirectory();
         assertThat(ports.values()).allMatch(FreePorts::isFree);
     }
 
-    private static void assertKeyLines(String output) {
-        String first = winner(output, 1);
-        String second = winner(output, 2);
-        assertThat(second).isNotEqualTo(first);
-        for (String id : List.of("1", "2", "3")) {
-            assertThat(output).contains("Broker " + id + " serves on");
-            assertThat(output).contains(standingBy(id, id.equals(first) ? second : first));
+    private void killTheController(Terminal controller, Terminal watch) throws Exception {
+        next();
+        assertThat(controller.awaitExit()).as("the exit code after SIGKILL").isEqualTo(128 + 9);
+        Consumer<String> showsTheElection = text ->
+                assertThat(text).contains("/controller is gone; node 1 held it").containsPattern(SUCCESSOR);
+        showsTheElection.accept(page("zookeeper"));
+        watch.awaitOutput(showsTheElection);
+    }
+
+    /** Waits until the live page of each live broker has these counts. */
+    private void awaitLivePages(List<Integer> live, int partitions, int underReplicated) {
+        for (int broker : live) {
+            await().atMost(TIMEOUT).ignoreException(IOException.class).untilAsserted(() -> {
+                JsonNode cluster = JSON.readTree(get(livePage(broker).resolve("cluster")));
+                assertThat(cluster.path("brokers").findValues("live"))
+                        .filteredOn(JsonNode::asBoolean)
+                        .hasSameSizeAs(live);
+                assertThat(cluster.at("/partitions/total").asInt()).isEqualTo(partitions);
+                assertThat(cluster.at("/partitions/underReplicated").asInt()).isEqualTo(underReplicated);
+            });
         }
-        assertThat(output)
-                .containsSubsequence(
-                        "ZooKeeper serves on",
-                        "{\"version\":2,\"brokerid\":" + first + ",\"timestamp\":",
-                        "Healthy: 3 live brokers, controller " + first + ", 0 partitions",
-                        "Created topic orders: 3 partitions, replication factor 3.",
-                        "Wrote 3 records to orders.",
-                        "Killed broker " + first,
-                        "controller " + first + " is suspected; replacing it",
-                        "id=" + second + " epoch=2] announced to",
-                        "Wrote 1 record to orders.",
-                        standingBy(first, second),
-                        "in sync and leading again: broker " + first,
-                        "Healthy: 3 live brokers, controller " + second + ", 53 partitions",
-                        "1 of 1 done",
-                        "1 of 1 done",
-                        "replication factor 2 to 3");
-        assertThat(output).doesNotContain(" 0 B of 0 B");
-        assertThat(output).as("the leader and replicas of the moved partition").containsPattern("(?m)^0 +3 +3,2 ");
-
-        // With unreplicated offsets, the group would still survive two kills of three by luck.
-        assertThat(output).doesNotContain("has only one replica");
-        int move = output.indexOf("Stored plan");
-        assertThat(records(output.substring(0, move)))
-                .as("read by the group")
-                .containsExactlyInAnyOrderElementsOf(RECORDS);
-        assertThat(records(output.substring(move)))
-                .as("read after the move")
-                .containsExactlyInAnyOrderElementsOf(RECORDS);
     }
 
-    private static String winner(String output, int epoch) {
-        return Pattern.compile("id=(\\d) epoch=" + epoch + "] elected in")
-                .matcher(output)
-                .results()
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("No broker has won epoch " + epoch + ":\n" + output))
-                .group(1);
+    private URI livePage(int broker) {
+        return URI.create(onTestPorts("http://127.0.0.1:" + (19091 + broker) + "/"));
     }
 
-    private static String standingBy(String loser, String winner) {
-        return "[Controller id=" + loser + "] standing by: /controller is held by broker " + winner;
+    private static String get(URI address) throws IOException {
+        return Resources.toString(address.toURL(), UTF_8);
+    }
+
+    private void moveAReplica() throws Exception {
+        next("1 of 1 done");
+        assertThat(next("1 of 1 done").printed()).doesNotContain(" 0 B of 0 B");
+        assertThat(next("replication factor 2 to 3").printed())
+                .as("the leader and replicas of the moved partition")
+                .containsPattern("(?m)^0 +3 +3,2 ");
+        assertThat(records(next().printed())).containsExactlyInAnyOrderElementsOf(RECORDS);
+    }
+
+    /** Runs the next block of commands. Each key text must be both below it on the page and in its real output. */
+    private Terminal next(String... keyTexts) throws Exception {
+        Step step = steps.remove();
+        Path output = directory.resolve("terminal-" + terminals.size());
+        boolean keepsRunning = RUNS_UNTIL_STOPPED.matcher(step.block()).find();
+        // A server replaces its shell, so that the test can wait for the end of the server itself.
+        String script = (keepsRunning ? "exec " : "set -e\n") + step.block();
+        Terminal terminal = new Terminal(unpacked.shell(script, output).start(), output);
+        terminals.add(terminal);
+        if (!keepsRunning) {
+            int exitCode = terminal.awaitExit();
+            assertThat(exitCode).as("%s%s", step.block(), terminal.printed()).isZero();
+        }
+        for (String text : keyTexts) {
+            assertThat(step.output())
+                    .as("the page's output of %s", step.block())
+                    .contains(text);
+            terminal.awaitOutput(printed -> assertThat(printed).contains(text));
+        }
+        return terminal;
+    }
+
+    private String page(String name) throws IOException {
+        return onTestPorts(Files.readString(unpacked.home().resolve("docs/tutorial/" + name + ".md")));
     }
 
     private static List<String> records(String output) {
@@ -129,22 +217,5 @@ class ZooKeeperTutorialIT {
 
     private String onTestPorts(String text) {
         return PORT.matcher(text).replaceAll(port -> ports.get(port.group()).toString());
-    }
-
-    private String run(UnpackedPackage unpacked, String commands) throws Exception {
-        Path output = directory.resolve("output");
-        Process shell = unpacked.shell(PREAMBLE + onTestPorts(commands), output).start();
-        try {
-            boolean ended = shell.waitFor(5 * ItCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            String printed = Files.readString(output);
-            assertThat(ended).as("the script has ended:%n%s", printed).isTrue();
-            assertThat(shell.exitValue())
-                    .as("the exit code after:%n%s", printed)
-                    .isZero();
-            return printed;
-        } finally {
-            shell.descendants().forEach(ProcessHandle::destroyForcibly);
-            shell.destroyForcibly();
-        }
     }
 }

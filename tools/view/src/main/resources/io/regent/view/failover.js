@@ -7,6 +7,8 @@ import { asSentence, clock, count, duration, list } from './units.js';
 const RECENT_MS = 600000;
 /** Changes that are further apart belong to separate failovers. */
 const SAME_FAILOVER_MS = 15000;
+/** An election that follows a fault later than this had another cause. */
+const ELECTION_MS = 5000;
 const BARS = { controller: 'rules', down: 'dead', returning: 'returns' };
 /** The stages that get a row in the chart of the failover. The table of steps has all. */
 const STAGES = {
@@ -71,14 +73,23 @@ const barOf = (span, colour) => ({ from: span.fromMs, to: span.toMs ?? Infinity,
 const working = (from, to) => ({ from, to, kind: 'serves' });
 
 /** A node works whenever the record gives it no other state, except before a return. */
-function barsOf(spans) {
+function barsOf(spans, wasController) {
   const bars = spans.map(span => barOf(span, BARS[span.state]));
   const gaps = bars.filter(bar => bar.kind !== 'returns').map(bar => working(bars[bars.indexOf(bar) - 1]?.to ?? -Infinity, bar.from));
+  if (wasController && gaps[0]?.from === -Infinity) gaps[0].kind = BARS.controller;
   return [...gaps, ...bars, working(bars.at(-1)?.to ?? -Infinity, Infinity)];
 }
 
-function lanesOf({ lanes, withoutLeader = [], withoutZooKeeper = [] }, named) {
-  return [...lanes.map(({ node, spans }) => ({ name: named(`node ${node}`), bars: barsOf(spans) })),
+/** The record does not name the controller before the fault. It took the first decision, or its loss alone caused an election. */
+function formerController(steps) {
+  const first = steps.find(step => step.stage === 'decided' || step.stage === 'elected');
+  if (first?.stage !== 'elected') return first?.node;
+  const lost = steps.slice(0, steps.indexOf(first)).filter(step => first.at - step.at < ELECTION_MS).map(step => step.node);
+  return new Set(lost).size === 1 ? lost[0] : undefined;
+}
+
+function lanesOf({ steps, lanes, withoutLeader = [], withoutZooKeeper = [] }, named) {
+  return [...lanes.map(({ node, spans }) => ({ name: named(`node ${node}`), bars: barsOf(spans, node === formerController(steps)) })),
     withoutZooKeeper.length > 0 && { name: 'ZooKeeper', bars: barsOf(withoutZooKeeper) },
     withoutLeader.length > 0 && { name: 'partitions', bars: [working(-Infinity, Infinity), ...withoutLeader.map(span => barOf(span, 'waits'))] }].filter(Boolean);
 }

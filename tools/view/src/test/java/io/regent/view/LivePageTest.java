@@ -426,6 +426,20 @@ class LivePageTest {
     }
 
     @Test
+    void aKilledControllerIsDrawnAsTheControllerUntilItsFault() {
+        long ms = System.currentTimeMillis();
+        cluster.announce(List.of(1, 3), orders(1, 2, 3));
+        cluster.record(
+                new Step(ms, Stage.VERDICT, 2, 1, 0, "its connections closed"),
+                new Step(ms + 50, Stage.ELECTED, 3, 2),
+                new Step(ms + 200, Stage.ANNOUNCED, 3, 2));
+        browser.open(endpoint.url(), 1280, 900);
+
+        await("#lanes", "acknowledged");
+        assertThat(box("#lanes .rules", "left")).isLessThan(box("#lanes .dead", "left"));
+    }
+
+    @Test
     void thePageOfADeadBrokerLinksToThePagesOfTheOthers() {
         cluster.brokers.pages.putAll(Map.of(2, "http://127.0.0.1:9602/", 3, "https://0.0.0.0:9603/", 4, "no URL"));
         cluster.brokers.warnings.putAll(Map.of(2, "two", 3, "three", 4, "four"));

@@ -294,12 +294,18 @@ public final class SocketPeerWatch implements PeerWatch {
         public void connected(int brokerId) {
             publishState(brokerId);
             disconnects.clear(brokerId);
+            if (timeouts.areOff()) {
+                // With heartbeats, the peer is missing until a tick finds that it has responded.
+                missingSinceMs.remove(connections.get(brokerId).peer().epoch());
+            }
         }
 
         @Override
         public void disconnected(int brokerId) {
             publishState(brokerId);
             disconnects.add(brokerId, nowMs(loop));
+            // The verdict on a killed peer usually comes before the next tick.
+            missingSinceMs.putIfAbsent(connections.get(brokerId).peer().epoch(), nowMs(loop));
         }
 
         @Override

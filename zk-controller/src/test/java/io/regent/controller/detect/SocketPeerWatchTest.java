@@ -71,6 +71,7 @@ class SocketPeerWatchTest {
         PeerWatch.Dead dead = nextDeath();
         assertThat(dead.brokerId()).isEqualTo(2);
         assertThat(dead.brokerEpoch()).isEqualTo(77);
+        assertThat(watch.missingMs(77)).as("the time since its connection closed").isPositive();
     }
 
     @Test
@@ -80,6 +81,7 @@ class SocketPeerWatchTest {
         try (Socket again = server.accept()) {
             assertThat(again.isConnected()).isTrue();
             assertNoReportBeforeOneAboutAnotherPeer();
+            assertThat(watch.missingMs(77)).isZero();
         }
     }
 

@@ -71,7 +71,9 @@ class SocketPeerWatchTest {
         PeerWatch.Dead dead = nextDeath();
         assertThat(dead.brokerId()).isEqualTo(2);
         assertThat(dead.brokerEpoch()).isEqualTo(77);
-        assertThat(watch.missingMs(77)).as("the time since its connection closed").isPositive();
+        assertThat(watch.missingMs(77))
+                .as("the time since its connection closed")
+                .isPositive();
     }
 
     @Test

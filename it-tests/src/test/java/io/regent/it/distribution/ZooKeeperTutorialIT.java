@@ -106,8 +106,8 @@ class ZooKeeperTutorialIT {
     void theStepsPrintWhatThePagesShowAndLeaveNothingBehind() throws Exception {
         next("ZooKeeper serves on");
         Terminal first = next("Broker 1 serves on", "[Controller id=1 epoch=1] elected in");
-        next("Broker 2 serves on", "standing by: /controller is held by broker 1");
-        next("Broker 3 serves on", "standing by: /controller is held by broker 1");
+        Terminal second = next("Broker 2 serves on", "standing by: /controller is held by broker 1");
+        Terminal third = next("Broker 3 serves on", "standing by: /controller is held by broker 1");
         awaitLivePages(List.of(1, 2, 3), 0, 0);
         Terminal watch = next("node 1 is the controller, with epoch 1");
         next("{\"version\":2,\"brokerid\":1,");
@@ -116,6 +116,10 @@ class ZooKeeperTutorialIT {
         awaitLivePages(List.of(1, 2, 3), 53, 0);
 
         killTheController(first, watch);
+        // The end of the session would cause an election too, but the page shows the early failover.
+        String reason = "controller 1 is suspected; replacing it";
+        assertThat(page("zookeeper")).contains(reason);
+        await().atMost(TIMEOUT).until(() -> second.printed() + third.printed(), logs -> logs.contains(reason));
         // The offsets must be replicated too. Otherwise the group would survive two kills of three by luck.
         awaitLivePages(List.of(2, 3), 53, 53);
         String readAfter = next("Wrote 1 record to orders.").printed();

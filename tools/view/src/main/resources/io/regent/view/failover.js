@@ -14,7 +14,7 @@ const BARS = { controller: 'rules', down: 'dead', returning: 'returns' };
 const STAGES = {
   'fault': 'fault', 'stopping': 'stopping', 'verdict': 'declared dead', 'would-act': 'observed', 'unreachable': 'unreachable', 'responds': 'responds',
   'session-ended': 'session ended', 'replicas-failed': 'replicas failed', 'unclean-start': 'restarted', 'elected': 'new controller',
-  'leaders-moved': 'leaders moved', 'announced': 'acknowledged' };
+  'leaders-moved': 'leaders moved', 'announced': 'brokers know' };
 
 /** The incidents stay as they were last read while ZooKeeper is unreachable. */
 let incidents = null, shownStart = null, chosen = null, newest = null;

@@ -72,7 +72,8 @@ function explanations({ at, broker, zookeeper, metadata, partitions, plan, reass
   return [
     !zookeeper.reachable && `Broker ${broker} has not reached ZooKeeper for ${span(at - zookeeper.unreachableSince)}. Leaders continue to serve, but without `
       + 'ZooKeeper no leader, ISR or topic can change. Brokers, partitions, settings and the plan are shown as last known.',
-    partitions.belowMinIsr > 0 && 'A partition refuses writes with acks=all while it has fewer replicas in sync than its min.insync.replicas.',
+    partitions.belowMinIsr > 0 && 'A partition refuses writes with acks=all while it has fewer replicas in sync than its min.insync.replicas. '
+      + 'While a failed broker is still in its ISR, such a write waits instead, and may succeed later.',
     metadata === 'unknown' ? 'No controller has sent this node the brokers and partitions: it is starting, cannot be reached, or has no broker role.'
       : unknown.length > 0 && `Not known yet: ${unknown.join('; ')}.`,
     metadata === 'outdated' && 'Brokers and partitions are shown as an earlier controller announced them. See the controller’s page.'].filter(Boolean);

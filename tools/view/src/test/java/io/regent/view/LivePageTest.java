@@ -412,7 +412,7 @@ class LivePageTest {
         await("#verdict b", "Broker 2 is down.");
         await("#failover-outage", "22 partitions had no working leader for 2.4 s.");
         assertThat(browser.text("#lanes")).containsSubsequence("fault", "0 ms", "declared dead", "2.3 s", "2.4 s");
-        assertThat(browser.text("#failover")).doesNotContain("node", "100 ms", "no leader");
+        assertThat(browser.text("#failover")).doesNotContain("node", "100 ms", "no leader", "longest");
         assertThat(box("#whole", "bottom")).isLessThan(900);
         assertThat(box("#lanes .dead", "left")).isEqualTo(box("#lanes .waits", "left"));
 
@@ -426,6 +426,20 @@ class LivePageTest {
     }
 
     @Test
+    void anIncidentWithSeveralOutagesSaysThatItsHeadlineIsTheLongest() {
+        long ms = System.currentTimeMillis();
+        cluster.announce(List.of(1, 3), orders(1, 2, 3));
+        cluster.record(
+                new Step(ms, Stage.VERDICT, 2, 1, 0, "its connections closed"),
+                new Outage(2, ms, OptionalLong.of(ms + 200), 17, 1),
+                new Outage(2, ms + 300, OptionalLong.of(ms + 400), 1, 1));
+        browser.open(endpoint.url(), 1280, 900);
+
+        await("#failover-outage", "17 partitions had no working leader for 200 ms.");
+        await("#failover-facts", "the longest of 2 outages");
+    }
+
+    @Test
     void aKilledControllerIsDrawnAsTheControllerUntilItsFault() {
         long ms = System.currentTimeMillis();
         cluster.announce(List.of(1, 3), orders(1, 2, 3));
@@ -435,7 +449,7 @@ class LivePageTest {
                 new Step(ms + 200, Stage.ANNOUNCED, 3, 2));
         browser.open(endpoint.url(), 1280, 900);
 
-        await("#lanes", "acknowledged");
+        await("#lanes", "brokers know");
         assertThat(box("#lanes .rules", "left")).isLessThan(box("#lanes .dead", "left"));
     }
 

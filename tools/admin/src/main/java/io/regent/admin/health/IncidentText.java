@@ -107,6 +107,9 @@ public final class IncidentText {
     public static List<String> facts(Incident incident, long nowMs) {
         return Stream.of(
                         Optional.of(headline(incident, nowMs)),
+                        Optional.of(incident.outages().size())
+                                .filter(outages -> outages > 1)
+                                .map(outages -> "that is the longest of " + outages + " outages"),
                         counted(incident.partitions(Stage.LEADERS_MOVED), "leader change"),
                         counted(incident.partitions(Stage.WAITING), "ISR")
                                 .map(isrs -> isrs + " kept an unresponsive broker"),

@@ -41,7 +41,7 @@ public final class IncidentsCommand implements Runnable {
     public void run() {
         List<Incident> incidents = read(access).incidents().reversed();
         long nowMs = System.currentTimeMillis();
-        TextTable table = new TextTable("NUMBER", "BEGAN", "KIND", "NODES", "NO LEADER FOR", "LASTED", "WHY");
+        TextTable table = new TextTable("NUMBER", "BEGAN", "KIND", "NODE IDS", "NO LEADER FOR", "LASTED", "WHY");
         incidents.forEach(each -> table.row(
                 Integer.toString(each.number()),
                 IncidentText.began(each),

@@ -4,9 +4,11 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,6 +21,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
@@ -38,16 +41,23 @@ final class PipelinedClient implements AutoCloseable {
     /** The most requests of one call. */
     static final int WINDOW = CONNECTIONS * PER_CONNECTION;
 
-    private record Link(DataInputStream in, DataOutputStream out) {}
+    private record Link(Socket socket, DataInputStream in, DataOutputStream out) {}
 
     private final List<Link> links = new ArrayList<>();
+    private final int port;
 
     PipelinedClient(int port) throws IOException {
+        this.port = port;
+        connect();
+    }
+
+    private void connect() throws IOException {
         while (links.size() < CONNECTIONS) {
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
             socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.setTcpNoDelay(true);
             links.add(new Link(
+                    socket,
                     new DataInputStream(new BufferedInputStream(socket.getInputStream())),
                     new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()))));
         }
@@ -69,6 +79,22 @@ final class PipelinedClient implements AutoCloseable {
     }
 
     private Set<Errors> attempt(Deque<AbstractRequest> open, List<AbstractResponse> responses) throws IOException {
+        try {
+            return exchange(open, responses);
+        } catch (EOFException | SocketException e) {
+            // A broker disconnects a new producer that has waited for 25 s, and expects it to send its request again.
+            if (!(open.peek() instanceof ProduceRequest)) {
+                throw e;
+            }
+            System.out.println("Reconnecting to port " + port + " after " + e);
+            close();
+            connect();
+            return EnumSet.of(Errors.NETWORK_EXCEPTION);
+        }
+    }
+
+    /** A request stays open until its response has arrived. */
+    private Set<Errors> exchange(Deque<AbstractRequest> open, List<AbstractResponse> responses) throws IOException {
         int sent = 0;
         for (AbstractRequest request : open) {
             DataOutputStream out = links.get(sent++ / PER_CONNECTION).out();
@@ -82,9 +108,10 @@ final class PipelinedClient implements AutoCloseable {
         Set<Errors> errors = EnumSet.noneOf(Errors.class);
         for (int read = 0; read < sent; read++) {
             DataInputStream in = links.get(read / PER_CONNECTION).in();
+            byte[] bytes = new byte[in.readInt()];
+            in.readFully(bytes);
             AbstractRequest request = open.remove();
-            var response =
-                    AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), headerOf(request));
+            var response = AbstractResponse.parseResponse(ByteBuffer.wrap(bytes), headerOf(request));
             Errors error = response.errorCounts().keySet().stream()
                     .filter(each -> each != Errors.NONE)
                     .findAny()
@@ -108,7 +135,8 @@ final class PipelinedClient implements AutoCloseable {
     @Override
     public void close() throws IOException {
         for (Link link : links) {
-            link.out().close();
+            link.socket().close();
         }
+        links.clear();
     }
 }

@@ -33,6 +33,9 @@ final class PipelinedClient implements AutoCloseable {
     /** A broker may hold new producers back until older ones can be forgotten. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+    /** A broker disconnects a new producer that has waited this long, and expects it to send its request again. */
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(25);
+
     /** A broker gives fewer threads to connections that send ten requests at once. */
     private static final int PER_CONNECTION = 8;
 
@@ -79,11 +82,11 @@ final class PipelinedClient implements AutoCloseable {
     }
 
     private Set<Errors> attempt(Deque<AbstractRequest> open, List<AbstractResponse> responses) throws IOException {
+        long startNanos = System.nanoTime();
         try {
             return exchange(open, responses);
         } catch (EOFException | SocketException e) {
-            // A broker disconnects a new producer that has waited for 25 s, and expects it to send its request again.
-            if (!(open.peek() instanceof ProduceRequest)) {
+            if (!(open.peek() instanceof ProduceRequest) || System.nanoTime() - startNanos < LONGEST_DELAY.toNanos()) {
                 throw e;
             }
             System.out.println("Reconnecting to port " + port + " after " + e);

@@ -436,7 +436,7 @@ class LivePageTest {
         browser.open(endpoint.url(), 1280, 900);
 
         await("#failover-outage", "17 partitions had no working leader for 200 ms.");
-        await("#failover-facts", "the longest of 2 outages");
+        await("#failover-facts", "the longest of 2 such periods");
     }
 
     @Test

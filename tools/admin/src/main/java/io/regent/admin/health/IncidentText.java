@@ -109,7 +109,7 @@ public final class IncidentText {
                         Optional.of(headline(incident, nowMs)),
                         Optional.of(incident.outages().size())
                                 .filter(outages -> outages > 1)
-                                .map(outages -> "that is the longest of " + outages + " outages"),
+                                .map(outages -> "that is the longest of " + outages + " such periods"),
                         counted(incident.partitions(Stage.LEADERS_MOVED), "leader change"),
                         counted(incident.partitions(Stage.WAITING), "ISR")
                                 .map(isrs -> isrs + " kept an unresponsive broker"),

@@ -11,6 +11,7 @@ import io.regent.lab.bench.broker.Catalog;
 import io.regent.lab.node.NodeBeans;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.node.RegentLauncher;
+import io.regent.testing.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,12 @@ class MigrateAtScaleIT {
     private static final int BROKER = 4;
     private static final int CONTROLLER = 3001;
 
+    /** The limits are those of cold commands with a small heap. */
+    private static final List<String> JVM_OPTIONS = List.of("-Xmx512m");
+
+    /** At this rate the partitions' states take over two seconds on any machine. */
+    private static final int SLOW_BYTES_PER_SECOND = 8_000_000;
+
     private final Catalog catalog = new Catalog(BROKERS, PARTITIONS);
 
     @TempDir
@@ -62,23 +69,42 @@ class MigrateAtScaleIT {
             filler.createTopics();
         }
         int logs = fill(cluster.local().files().logDir(NodeName.broker(BROKER), 1));
-        // The limits are those of cold commands with a small heap.
-        migration = new OneStop(cluster, directory, List.of("-Xmx512m"), List.of(CONTROLLER));
+        migration = new OneStop(cluster, directory, JVM_OPTIONS, List.of(CONTROLLER));
 
         Duration total = timed("export", migration::export)
-                .plus(timed("apply on a broker with " + logs + " logs", () -> migration.apply(BROKER)))
+                .plus(timed("apply on a broker with " + logs + " logs", this::applyOnBroker))
                 .plus(timed("apply on a controller", () -> migration.apply(CONTROLLER)));
 
         awaitLoaded(migration.start(CONTROLLER));
         assertThat(total).isLessThan(Duration.ofMinutes(1));
+        assertSlowReadsShowProgress();
+    }
+
+    private PeerProcess.Result applyOnBroker() throws Exception {
+        PeerProcess.Result result = migration.apply(BROKER);
+        assertThat(result.succeeded()).containsPattern("log \\d+ of \\d+");
+        return result;
+    }
+
+    /** A read shows its progress only after a second, and a fast machine has finished by then. */
+    private void assertSlowReadsShowProgress() throws Exception {
+        Path second = Files.createDirectory(directory.resolve("slow"));
+        try (TcpProxy proxy = new TcpProxy(cluster.local().portOf(NodeName.ZOOKEEPER));
+                OneStop slow = new OneStop(cluster, second, JVM_OPTIONS, List.of(CONTROLLER))) {
+            proxy.slowDown(SLOW_BYTES_PER_SECOND, 0);
+            // Both commands take ZooKeeper's address from the properties of broker 1.
+            cluster.configure(1, "zookeeper.connect=" + proxy.address());
+
+            assertThat(slow.export().succeeded()).containsPattern("\\d+ znodes read");
+            assertThat(slow.apply(CONTROLLER).succeeded()).containsPattern("\\d+ znodes read");
+        }
     }
 
     private static Duration timed(String step, Callable<PeerProcess.Result> command) throws Exception {
         long startNanos = System.nanoTime();
-        String output = command.call().succeeded();
+        command.call().succeeded();
         Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
         System.out.println("Time of " + step + ": " + time.toMillis() + " ms");
-        assertThat(output).as("the progress of " + step).containsPattern("\\d+ znodes read|log \\d+ of \\d+");
         return time;
     }
 

@@ -6,6 +6,7 @@ import io.regent.admin.common.Home;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.node.RegentJvm;
+import io.regent.local.process.Processes;
 import io.regent.testing.InvariantCheck;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -143,7 +144,7 @@ final class HandRunContainer implements AutoCloseable {
     @Override
     public void close() {
         if (server != null) {
-            server.destroyForcibly().onExit().join();
+            Processes.awaitExit(server.destroyForcibly());
         }
     }
 }

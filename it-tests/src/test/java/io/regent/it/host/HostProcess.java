@@ -9,6 +9,7 @@ import io.regent.local.node.NodeStarter;
 import io.regent.local.process.NodeProcess;
 import io.regent.local.process.ProcessState;
 import io.regent.local.process.ProcessTable;
+import io.regent.local.process.Processes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -83,6 +84,7 @@ public final class HostProcess {
     /** Asks the host to end its node. Returns false if only a signal can do so, as during the start or a pause. */
     public boolean requestEnd(Ending ending) {
         if (!responses.started().getNow(false)
+                || !process.isAlive()
                 || ProcessTable.stateOf(NodeProcess.of(process.toHandle())) != ProcessState.RUNNING) {
             return false;
         }
@@ -111,7 +113,7 @@ public final class HostProcess {
 
     /** Kills the process and waits for its end, so that its processor time is added to that of this JVM's children. */
     public void kill() {
-        process.destroyForcibly().onExit().join();
+        Processes.awaitExit(process.destroyForcibly());
     }
 
     private static boolean await(CompletableFuture<Boolean> response, Duration timeout) {

@@ -7,6 +7,7 @@ import io.regent.it.fixtures.PeerProcess;
 import io.regent.lab.node.KRaftLauncher;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.node.NodeStarter;
+import io.regent.local.process.Processes;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -131,7 +132,7 @@ final class KRaftMigration implements AutoCloseable {
     @Override
     public void close() throws IOException {
         if (controller != null) {
-            controller.destroyForcibly().onExit().join();
+            Processes.awaitExit(controller.destroyForcibly());
             System.out.println("--- the log of the KRaft controller\n" + Files.readString(log));
         }
     }

@@ -8,6 +8,7 @@ import io.regent.it.fixtures.Settings;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.cluster.NodeReadiness;
 import io.regent.local.node.NodeStarter;
+import io.regent.local.process.Processes;
 import io.regent.migration.Export;
 import io.regent.testing.TestPorts;
 import java.nio.file.Path;
@@ -218,7 +219,7 @@ final class OneStop implements AutoCloseable {
         if (isBroker(node)) {
             cluster.kill(node);
         } else {
-            dedicated.get(node).destroyForcibly().onExit().join();
+            Processes.awaitExit(dedicated.get(node).destroyForcibly());
         }
     }
 

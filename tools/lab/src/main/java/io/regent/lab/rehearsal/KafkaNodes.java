@@ -98,7 +98,7 @@ final class KafkaNodes implements AutoCloseable {
     }
 
     void awaitEnd() {
-        processes.values().forEach(process -> process.onExit().join());
+        processes.values().forEach(Processes::awaitExit);
     }
 
     /** A controlled shutdown would wait for minutes once the quorum has lost its majority. */

@@ -78,7 +78,7 @@ public final class CommandArchive {
         command.addAll(List.of(arguments));
         Process process =
                 new ProcessBuilder(Processes.bound(command)).inheritIO().start();
-        int exitCode = process.onExit().join().exitValue();
+        int exitCode = Processes.awaitExit(process);
         if (exitCode != 0) {
             throw new IOException("the JVM with " + options.getFirst() + " exited with " + exitCode);
         }

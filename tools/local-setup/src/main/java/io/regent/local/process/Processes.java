@@ -108,6 +108,15 @@ public final class Processes {
         return Binding.SUPPORTED ? Binding.wrap(command) : command;
     }
 
+    /** Waits for the end of a process, even if the thread is interrupted, and returns its exit code. */
+    public static int awaitExit(Process process) {
+        // After the end, onExit() would wait for any other process or thread that has got the same pid.
+        if (process.isAlive()) {
+            process.onExit().join();
+        }
+        return process.exitValue();
+    }
+
     private static ProcessBuilder loggingTo(Path log, List<String> command) {
         return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
     }

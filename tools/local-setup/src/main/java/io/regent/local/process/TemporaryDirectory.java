@@ -64,7 +64,7 @@ public final class TemporaryDirectory implements AutoCloseable {
     }
 
     private void endShell() {
-        shell.destroyForcibly().onExit().join();
+        Processes.awaitExit(shell.destroyForcibly());
     }
 
     @Override

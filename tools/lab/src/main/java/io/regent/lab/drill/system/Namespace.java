@@ -60,6 +60,6 @@ final class Namespace implements AutoCloseable {
 
     @Override
     public void close() {
-        holder.destroyForcibly().onExit().join();
+        Processes.awaitExit(holder.destroyForcibly());
     }
 }

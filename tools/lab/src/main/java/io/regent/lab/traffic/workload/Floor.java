@@ -109,7 +109,7 @@ final class Floor implements AutoCloseable {
     }
 
     private void clear() {
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        processes.forEach(process -> Processes.awaitExit(process.destroyForcibly()));
         directory.close();
     }
 

@@ -64,6 +64,9 @@ final class PrometheusServer implements AutoCloseable {
     @Override
     public void close() {
         client.close();
-        process.destroyForcibly().onExit().join();
+        // After the end, onExit() would wait for any other process or thread that has got the same pid.
+        if (process.destroyForcibly().isAlive()) {
+            process.onExit().join();
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.ZooKeeperEnsemble;
+import io.regent.metadata.znode.SilenceDayZnode;
 import io.regent.testing.TcpProxy;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,6 +50,7 @@ class MovedSessionIT {
                         .isLessThanOrEqualTo(2 * count(cluster, brokers.getFirst(), "Opened ZooKeeper session"));
                 try (AckedLoad load = new AckedLoad(cluster.bootstrap(), TOPIC)) {
                     load.awaitMore(500);
+                    awaitLastSingleWrite(cluster);
                     moveSession(cluster, brokers.getFirst(), used, late);
                     load.awaitMore(500);
 
@@ -65,6 +67,15 @@ class MovedSessionIT {
                 }
             }
         }
+    }
+
+    /**
+     * The brokers create the parent of their records of silences some seconds after they start, and not in a multi. The
+     * server answers such a write of a moved session by closing the connection, so no multi would be refused.
+     */
+    private static void awaitLastSingleWrite(ItCluster cluster) {
+        await().atMost(ItCluster.TIMEOUT)
+                .until(() -> cluster.zooKeeper().curator().checkExists().forPath(SilenceDayZnode.PARENT) != null);
     }
 
     /** Makes the broker try the late server, give it up and return, before that server gets the attempt. */

@@ -1,11 +1,14 @@
 package io.regent.admin.groups;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.SetMultimap;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.reading.CoordinatorReading;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -20,38 +23,57 @@ final class Coordinators {
     private Coordinators() {}
 
     /**
-     * Returns once each of the groups would be listed if it existed. No broker lists a group that the user may not
-     * describe, or whose coordinator is down.
+     * Reads the lists at a time at which each of the groups would be listed if it existed. No broker lists a group that
+     * the user may not describe, or whose coordinator is down or moving.
      *
      * @throws CommandFailure if it stays unknown whether one of them exists
      */
-    static void requireAnswering(ClusterClient cluster, List<String> groups) {
+    static <T> T whileServing(ClusterClient cluster, List<String> groups, Supplier<T> read) {
+        var reading = CoordinatorReading.of(() -> locate(cluster, groups), cluster.timeout(), read);
+        if (!reading.isSteady()) {
+            throw new CommandFailure("cannot tell whether group " + String.join(" or ", groups)
+                    + " exists: its coordinator keeps moving; see: "
+                    + cluster.destination().suggest("health"));
+        }
+        return reading.value();
+    }
+
+    /** Returns the brokers that serve each group; empty if it had to wait for one. */
+    private static Optional<SetMultimap<String, Integer>> locate(ClusterClient cluster, List<String> groups) {
         var request = new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(groups));
         var responses = cluster.askAll(
                 broker -> broker.send(request, DescribeGroupsResponse.class)
                         .data()
                         .groups(),
                 "describe the groups");
-        Set<String> unanswered = new TreeSet<>(groups);
-        for (var group : Iterables.concat(responses.values())) {
-            Errors error = Errors.forCode(group.errorCode());
-            if (error == Errors.GROUP_AUTHORIZATION_FAILED) {
-                throw cluster.failure("describe group " + group.groupId(), error.exception());
+        SetMultimap<String, Integer> coordinators = HashMultimap.create();
+        responses.forEach((broker, described) -> {
+            for (var group : described) {
+                Errors error = Errors.forCode(group.errorCode());
+                if (error == Errors.GROUP_AUTHORIZATION_FAILED) {
+                    throw cluster.failure("describe group " + group.groupId(), error.exception());
+                }
+                if (error == Errors.NONE || error == Errors.GROUP_ID_NOT_FOUND) {
+                    coordinators.put(group.groupId(), broker);
+                }
             }
-            if (error == Errors.NONE || error == Errors.GROUP_ID_NOT_FOUND) {
-                unanswered.remove(group.groupId());
-            }
+        });
+        if (coordinators.keySet().containsAll(groups)) {
+            return Optional.of(coordinators);
         }
-        unanswered.forEach(group -> await(cluster, group));
-    }
-
-    private static void await(ClusterClient cluster, String group) {
         TopicMetadata offsets = Iterables.getOnlyElement(
                 cluster.metadata(List.of(Topic.GROUP_METADATA_TOPIC_NAME)).topicMetadata());
         if (offsets.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
             // The cluster has never had a group, and the search for a coordinator would create the topic.
-            return;
+            return Optional.of(coordinators);
         }
+        groups.stream()
+                .filter(group -> !coordinators.containsKey(group))
+                .forEach(group -> await(cluster, offsets, group));
+        return Optional.empty();
+    }
+
+    private static void await(ClusterClient cluster, TopicMetadata offsets, String group) {
         String action = "tell whether group " + group + " exists";
         for (PartitionMetadata partition : offsets.partitionMetadata()) {
             if (partition.leaderId.isEmpty()

@@ -1,12 +1,12 @@
 package io.regent.admin.groups;
 
-import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.reading.CoordinatorGroups;
+import io.regent.admin.reading.CoordinatorReading;
 import io.regent.admin.reading.GroupOffsets;
 import io.regent.admin.topics.OffsetReader;
 import io.regent.broker.group.outline.CoordinatorClient;
@@ -39,6 +39,8 @@ public final class GroupReader {
 
     private record Located(GroupOffsets offsets, int coordinator) {}
 
+    private record Described(Map<String, Located> groups, Set<String> denied) {}
+
     private GroupReader() {}
 
     /**
@@ -49,14 +51,7 @@ public final class GroupReader {
      */
     public static List<GroupReport> read(ClusterClient cluster, List<String> names, Consumer<String> warnings) {
         MetadataSnapshot now = ClusterClient.snapshot(cluster.metadata());
-        Map<String, Located> groups = describe(cluster, Set.copyOf(names), now::contains, warnings);
-        // A coordinator that has just died is still a leader in the first metadata.
-        if (names.isEmpty()
-                && (lacksCoordinators(now) || lacksCoordinators(ClusterClient.snapshot(cluster.metadata())))) {
-            warnings.accept("some groups may be missing, since partitions of " + Topic.GROUP_METADATA_TOPIC_NAME
-                    + " have no leader");
-        }
-        List<Located> selected = Lists.transform(select(cluster, names, groups.keySet()), groups::get);
+        List<Located> selected = names.isEmpty() ? all(cluster, now, warnings) : named(cluster, now, names);
         // Read after the commits, which a consumer could otherwise have moved beyond the ends.
         var logs = OffsetReader.logs(
                 cluster,
@@ -76,16 +71,12 @@ public final class GroupReader {
      */
     public static List<String> existing(ClusterClient cluster, List<String> names) {
         Set<String> listed = names(cluster);
-        List<String> unlisted =
-                names.stream().filter(name -> !listed.contains(name)).distinct().toList();
+        List<String> unlisted = without(names, listed);
         if (unlisted.isEmpty()) {
             return names;
         }
-        Coordinators.requireAnswering(cluster, unlisted);
-        // A coordinator may have returned since the first list.
-        return names.stream()
-                .filter(Sets.union(listed, names(cluster))::contains)
-                .toList();
+        Set<String> listedLater = Coordinators.whileServing(cluster, unlisted, () -> names(cluster));
+        return names.stream().filter(Sets.union(listed, listedLater)::contains).toList();
     }
 
     /** Reads those of the groups that {@link #existing} finds, in the given order. */
@@ -120,23 +111,59 @@ public final class GroupReader {
         return listed.groups();
     }
 
+    private static List<Located> all(ClusterClient cluster, MetadataSnapshot now, Consumer<String> warnings) {
+        var reading = CoordinatorReading.ofAll(
+                cluster, Topic.GROUP_METADATA_TOPIC_NAME, () -> describe(cluster, now, List.of()));
+        // With DESCRIBE on the cluster, a user may list all groups.
+        Set<String> denied = reading.value().denied();
+        if (!denied.isEmpty()) {
+            warnings.accept("leaving out " + Units.count(denied.size(), "group") + " that this user may not describe");
+        }
+        // A coordinator that has just died is still a leader in the first metadata.
+        if (lacksCoordinators(now) || lacksCoordinators(ClusterClient.snapshot(cluster.metadata()))) {
+            warnings.accept("some groups may be missing, since partitions of " + Topic.GROUP_METADATA_TOPIC_NAME
+                    + " have no leader");
+        } else if (!reading.isSteady()) {
+            warnings.accept("some groups may be missing, since their coordinators are moving");
+        }
+        return List.copyOf(reading.value().groups().values());
+    }
+
+    private static List<Located> named(ClusterClient cluster, MetadataSnapshot now, List<String> names) {
+        Map<String, Located> groups =
+                new TreeMap<>(describe(cluster, now, names).groups());
+        List<String> unlisted = without(names, groups.keySet());
+        if (!unlisted.isEmpty()) {
+            groups.putAll(Coordinators.whileServing(cluster, unlisted, () -> describe(cluster, now, unlisted))
+                    .groups());
+        }
+        for (String name : unlisted) {
+            if (!groups.containsKey(name)) {
+                // The group may have been created since, and must not be suggested in its own place.
+                Set<String> others = Sets.difference(names(cluster), Set.of(name));
+                throw new CommandFailure(ClusterClient.unknown(
+                        "group", name, others, "see: " + cluster.destination().suggest("group list")));
+            }
+        }
+        return names.stream().distinct().map(groups::get).toList();
+    }
+
+    private static List<String> without(List<String> names, Set<String> found) {
+        return names.stream().filter(name -> !found.contains(name)).distinct().toList();
+    }
+
     /**
      * Asks all brokers, since looking up the coordinator of an unknown group makes them create the topic of offsets.
      */
-    private static Map<String, Located> describe(
-            ClusterClient cluster, Set<String> names, Predicate<TopicPartition> exists, Consumer<String> warnings) {
+    private static Described describe(ClusterClient cluster, MetadataSnapshot now, List<String> names) {
         Map<String, Located> groups = new TreeMap<>();
         Set<String> denied = new TreeSet<>();
-        cluster.askAll(broker -> describeOn(broker, names, exists), "describe the groups")
+        cluster.askAll(broker -> describeOn(broker, Set.copyOf(names), now::contains), "describe the groups")
                 .forEach((broker, own) -> {
                     denied.addAll(own.failed().keySet());
                     own.groups().forEach(each -> groups.put(each.group().id(), new Located(each, broker)));
                 });
-        // With DESCRIBE on the cluster, a user may list all groups.
-        if (names.isEmpty() && !denied.isEmpty()) {
-            warnings.accept("leaving out " + Units.count(denied.size(), "group") + " that this user may not describe");
-        }
-        return groups;
+        return new Described(groups, denied);
     }
 
     /** Fails on any error but a denial. */
@@ -153,20 +180,5 @@ public final class GroupReader {
             }
         });
         return found;
-    }
-
-    private static List<String> select(ClusterClient cluster, List<String> names, Set<String> found) {
-        for (String name : names) {
-            if (!found.contains(name)) {
-                Coordinators.requireAnswering(cluster, List.of(name));
-                Set<String> listed = names(cluster);
-                if (listed.contains(name)) {
-                    throw new CommandFailure("group " + name + " has only just become available; try again");
-                }
-                throw new CommandFailure(ClusterClient.unknown(
-                        "group", name, listed, "see: " + cluster.destination().suggest("group list")));
-            }
-        }
-        return names.isEmpty() ? List.copyOf(found) : names.stream().distinct().toList();
     }
 }

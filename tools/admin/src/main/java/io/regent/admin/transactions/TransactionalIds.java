@@ -2,16 +2,15 @@ package io.regent.admin.transactions;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.reading.CoordinatorReading;
 import io.regent.broker.metadata.PartitionMetadata;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.internals.Topic;
@@ -27,20 +26,29 @@ public record TransactionalIds(List<Listed> ids, List<String> gaps) {
 
     public record Listed(int coordinator, TransactionListing listing) {}
 
-    private record Leader(Optional<Integer> id, int epoch) {}
-
     /** @param producerIds the producers whose ids are wanted; empty for all */
     public static TransactionalIds read(ClusterClient cluster, Set<Long> producerIds) {
+        var reading = CoordinatorReading.ofAll(cluster, TOPIC, () -> list(cluster, producerIds));
+        List<String> gaps = new ArrayList<>(reading.value().gaps());
+        HiddenIds.reason(cluster).ifPresent(gaps::add);
+        if (!reading.isSteady()) {
+            gaps.add("a transaction coordinator has moved meanwhile; repeat the command");
+        }
+        return new TransactionalIds(reading.value().ids(), List.copyOf(gaps));
+    }
+
+    private static TransactionalIds list(ClusterClient cluster, Set<Long> producerIds) {
         Set<String> gaps = new LinkedHashSet<>();
-        Optional<Map<Integer, Leader>> leaders = leaders(cluster, gaps);
+        Optional<List<PartitionMetadata>> partitions = partitions(cluster, gaps);
         var responses = cluster.await(
                 cluster.admin()
                         .listTransactions(new ListTransactionsOptions().filterProducerIds(producerIds))
                         .byBrokerId(),
                 "list the transactional ids");
-        Set<Integer> coordinators = new TreeSet<>(leaders.isPresent() ? Set.of() : responses.keySet());
-        for (Leader leader : leaders.orElse(Map.of()).values()) {
-            leader.id()
+        Set<Integer> coordinators = new TreeSet<>(partitions.isPresent() ? Set.of() : responses.keySet());
+        for (PartitionMetadata partition : partitions.orElse(List.of())) {
+            partition
+                    .leaderId()
                     .filter(responses::containsKey)
                     .ifPresentOrElse(
                             coordinators::add,
@@ -56,22 +64,16 @@ public record TransactionalIds(List<Listed> ids, List<String> gaps) {
                 gaps.add(e.getMessage());
             }
         }
-        HiddenIds.reason(cluster).ifPresent(gaps::add);
-        if (!leaders(cluster, gaps).equals(leaders)) {
-            gaps.add("a transaction coordinator has moved meanwhile; repeat the command");
-        }
         ids.sort(Comparator.comparing(id -> id.listing().transactionalId()));
         return new TransactionalIds(List.copyOf(ids), List.copyOf(gaps));
     }
 
-    /** The leaders of the coordinators' topic by partition; empty if they cannot be read. */
-    private static Optional<Map<Integer, Leader>> leaders(ClusterClient cluster, Set<String> gaps) {
+    /** The partitions of the coordinators' topic; empty if they cannot be read. */
+    private static Optional<List<PartitionMetadata>> partitions(ClusterClient cluster, Set<String> gaps) {
         try {
             return Optional.of(cluster.findTopic(TOPIC).stream()
                     .flatMap(topic -> topic.partitions())
-                    .collect(Collectors.toMap(
-                            PartitionMetadata::partition,
-                            partition -> new Leader(partition.leaderId(), partition.leaderEpoch()))));
+                    .toList());
         } catch (CommandFailure e) {
             gaps.add(e.getMessage() + "; so it is unknown whether all coordinators have responded");
             return Optional.empty();

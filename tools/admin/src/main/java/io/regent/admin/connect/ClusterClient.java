@@ -308,7 +308,7 @@ public final class ClusterClient implements AutoCloseable {
                 calls.put(broker.id(), ask(broker, call, left));
             }
             try {
-                return Maps.toMap(calls.keySet(), id -> calls.get(id).join());
+                return Maps.toMap(calls.keySet(), id -> joinWhileLive(id, calls.get(id)));
             } catch (CompletionException e) {
                 Throwable cause = e.getCause();
                 boolean isUnreachable = Background.isUnreachable(cause);
@@ -319,6 +319,18 @@ public final class ClusterClient implements AutoCloseable {
                 Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE);
             }
         }
+    }
+
+    /** A frozen broker keeps its connections open, so only the metadata shows that others have taken over. */
+    private <T> T joinWhileLive(int broker, CompletableFuture<T> call) {
+        while (!call.thenApply(result -> true)
+                .completeOnTimeout(false, RETRY_PAUSE.toMillis(), TimeUnit.MILLISECONDS)
+                .join()) {
+            if (!metadata(List.of()).brokersById().containsKey(broker)) {
+                call.completeExceptionally(new TimeoutException("broker " + broker + " has left the cluster"));
+            }
+        }
+        return call.join();
     }
 
     /** Starts a call on a connection of its own. It fails if it takes longer than {@code wait}. */

@@ -79,8 +79,8 @@ public record CoordinatorReading<T>(T value, boolean isSteady) {
     }
 
     /**
-     * A broker changes the role of its replica, then that of its coordinator, and then its metadata. So the metadata
-     * shows that a coordinator has started, and the replica that it has not stopped.
+     * As a rule, a broker changes the role of its replica, then that of its coordinator, and then its metadata. So the
+     * metadata shows that a coordinator has started, and the replica that it has not stopped.
      */
     private static boolean leads(BrokerProbe broker, int id, List<TopicPartition> partitions) throws IOException {
         MetadataSnapshot own = ClusterClient.snapshot(

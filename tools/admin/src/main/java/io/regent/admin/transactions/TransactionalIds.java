@@ -5,15 +5,17 @@ import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.reading.CoordinatorReading;
 import io.regent.broker.metadata.PartitionMetadata;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * The transactional ids that the coordinators list. Brokers silently omit the ids that have no coordinator at the
@@ -55,17 +57,26 @@ public record TransactionalIds(List<Listed> ids, List<String> gaps) {
                             () -> gaps.add("a partition of " + TOPIC
                                     + " has no leader, so its transactional ids are unknown"));
         }
-        List<Listed> ids = new ArrayList<>();
+        Map<String, Listed> ids = new TreeMap<>();
         for (int broker : coordinators) {
             try {
                 cluster.await(responses.get(broker), "list the transactional ids of broker " + broker)
-                        .forEach(listing -> ids.add(new Listed(broker, listing)));
+                        .forEach(listing -> ids.merge(
+                                listing.transactionalId(),
+                                new Listed(broker, listing),
+                                (first, next) -> isFromLeader(next, partitions.orElse(List.of())) ? next : first));
             } catch (CommandFailure e) {
                 gaps.add(e.getMessage());
             }
         }
-        ids.sort(Comparator.comparing(id -> id.listing().transactionalId()));
-        return new TransactionalIds(List.copyOf(ids), List.copyOf(gaps));
+        return new TransactionalIds(List.copyOf(ids.values()), List.copyOf(gaps));
+    }
+
+    /** Kafka's former coordinator may still list an id for a moment after it has moved. */
+    private static boolean isFromLeader(Listed id, List<PartitionMetadata> partitions) {
+        int hash = Utils.abs(id.listing().transactionalId().hashCode());
+        return partitions.stream()
+                .anyMatch(each -> each.partition() == hash % partitions.size() && each.leader() == id.coordinator());
     }
 
     /** The partitions of the coordinators' topic; empty if they cannot be read. */

@@ -38,6 +38,7 @@ final class FakeCoordinators implements AutoCloseable {
     private Gap gap = Gap.RESIGNED;
     private int listsInGap;
     private boolean areTopicsHidden;
+    private boolean isUnloadedLate;
 
     /** The states of a move in which no broker is the coordinator. */
     enum Gap {
@@ -67,6 +68,11 @@ final class FakeCoordinators implements AutoCloseable {
         listsInGap = rounds;
     }
 
+    /** The other broker lists the id too, as Kafka's former coordinator does for a moment. */
+    synchronized void unloadLate() {
+        isUnloadedLate = true;
+    }
+
     synchronized void hideTopics() {
         areTopicsHidden = true;
     }
@@ -91,7 +97,7 @@ final class FakeCoordinators implements AutoCloseable {
             case OFFSET_FETCH ->
                 new OffsetFetchResponseData().setGroups(List.of(new OffsetFetchResponseGroup().setGroupId(ID)));
             case LIST_OFFSETS ->
-                broker == leader() && !isIn(Gap.RESIGNED)
+                (broker == leader() || isUnloadedLate) && !isIn(Gap.RESIGNED)
                         ? new ListOffsetsResponseData()
                         : refusal(request, Errors.NOT_LEADER_OR_FOLLOWER);
             case DESCRIBE_ACLS -> refusal(request, Errors.SECURITY_DISABLED);
@@ -101,7 +107,7 @@ final class FakeCoordinators implements AutoCloseable {
 
     private boolean listsId(FakeBroker broker) {
         lists.add(broker);
-        return broker == leader() && lists.count(broker) > Math.max(moves, listsInGap);
+        return (broker == leader() || isUnloadedLate) && lists.count(broker) > Math.max(moves, listsInGap);
     }
 
     /** A move is complete when the old coordinator has sent its list. */
@@ -137,13 +143,18 @@ final class FakeCoordinators implements AutoCloseable {
         brokers.forEach(each -> metadata.brokers().add(each.node()));
         FakeBroker named = broker == leader() && isIn(Gap.ELECTED) ? brokers.getLast() : leader();
         var partition = new MetadataResponsePartition().setLeaderId(named.id()).setLeaderEpoch(epoch());
+        // The id belongs to the last partition. Commands ask the other broker only if it leads a partition too.
+        var other = new MetadataResponsePartition().setLeaderId(3 - named.id());
         for (String name : request.isAllTopics() ? List.<String>of() : request.topics()) {
             var topic = new MetadataResponseTopic().setName(name);
             metadata.topics()
                     .add(
                             areTopicsHidden
                                     ? topic.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
-                                    : topic.setPartitions(List.of(partition)));
+                                    : topic.setPartitions(
+                                            isUnloadedLate
+                                                    ? List.of(other, partition.setPartitionIndex(1))
+                                                    : List.of(partition)));
         }
         return metadata;
     }

@@ -86,6 +86,17 @@ class MovingCoordinatorTest {
         assertThat(ids.gaps()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void anIdThatTwoBrokersListIsShownWithItsPresentCoordinator(int coordinator) {
+        brokers.unloadLate();
+        brokers.moveDuringLists(coordinator - 1);
+
+        assertThat(TransactionalIds.read(cluster, Set.of()).ids())
+                .extracting(TransactionalIds.Listed::coordinator)
+                .containsExactly(coordinator);
+    }
+
     @Test
     void withoutAMoveEachBrokerListsOnceForEachReading() {
         assertThat(groups("billing")).containsExactly("billing");

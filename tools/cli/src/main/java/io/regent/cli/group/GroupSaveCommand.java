@@ -80,7 +80,7 @@ final class GroupSaveCommand implements Runnable {
             if (names.isEmpty() && !GroupReader.seesCoordinators(cluster)) {
                 options.warn("groups may be missing: those that this user may not describe, and, without DESCRIBE on "
                         + Topic.GROUP_METADATA_TOPIC_NAME
-                        + ", those whose coordinator is down; name the groups to be sure");
+                        + ", those whose coordinator is down or moving; name the groups to be sure");
             }
             return groups;
         }

@@ -8,13 +8,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The last step of docs/development/releasing.md is neither forgotten nor left half done. */
 class FrozenReleaseTest {
     private final Releases releases = new Releases(HOME);
 
+    // A release's own commit is never frozen, so on the first level this would fail every change to a checkout of it.
     @Test
+    @Tag("thorough")
     void theProductHasNotChangedSinceAReleaseThatIsNotFrozen() throws Exception {
         releases.requireFrozenOrUnchanged();
     }

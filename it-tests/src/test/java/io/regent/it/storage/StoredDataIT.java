@@ -200,4 +200,16 @@ class StoredDataIT {
             formats.verifyTombstones();
         }
     }
+
+    @Test
+    void theListingOfOffloadedRecordsAndTheEpochFloorOfTheSeventhReleaseAreUsed() throws Exception {
+        unpack("10260f50");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            StoredTopicHistory history = new StoredTopicHistory(nodes);
+            history.verifyListing();
+            nodes.start(1, Map.of());
+            history.verifyEpochFloor();
+            new StoredTransactions(nodes).verify();
+        }
+    }
 }

@@ -20,6 +20,7 @@ final class IndexCheck {
     private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
     private long indexedTimestamp;
     private OptionalLong unindexedAbort = OptionalLong.empty();
+    private Optional<String> highStableOffset = Optional.empty();
 
     /** @param files closes the indexes */
     IndexCheck(Segment segment, Closer files) throws IOException {
@@ -44,12 +45,25 @@ final class IndexCheck {
                 .ifPresent(entry -> indexedTimestamp = entry.value());
     }
 
-    /** @param hasRecords whether batches of the transaction were seen. Otherwise it needs no entry */
-    void addAbort(RecordBatch marker, boolean hasRecords) throws IOException {
-        boolean isIndexed = aborts.takeIf(
-                        entry -> entry.offset() == marker.lastOffset() && entry.value() == marker.producerId())
-                .isPresent();
-        if (hasRecords && !isIndexed && unindexedAbort.isEmpty()) {
+    /**
+     * Takes the entry of an abort marker.
+     *
+     * @param hasRecords whether batches of the transaction were seen. Otherwise it needs no entry
+     * @param maxStableOffset the highest stable offset that can be right. Too low a one only makes a search longer
+     */
+    void addAbort(RecordBatch marker, boolean hasRecords, long maxStableOffset) throws IOException {
+        Optional<IndexFile.Entry> indexed =
+                aborts.takeIf(entry -> entry.offset() == marker.lastOffset() && entry.value() == marker.producerId());
+        if (highStableOffset.isEmpty()) {
+            highStableOffset = indexed.map(entry -> entry.stableOffset().orElseThrow())
+                    .filter(stored -> stored > maxStableOffset)
+                    .map(
+                            stored -> "The entry for the abort at offset " + marker.lastOffset()
+                                    + " has too high a stable offset, " + stored + " instead of at most "
+                                    + maxStableOffset
+                                    + ". With such an index, Kafka and Regent up to 1.1.0 can serve aborted records as committed.");
+        }
+        if (hasRecords && indexed.isEmpty() && unindexedAbort.isEmpty()) {
             unindexedAbort = OptionalLong.of(marker.lastOffset());
         }
     }
@@ -70,6 +84,7 @@ final class IndexCheck {
                 times,
                 times.exists() && !segment.isLast() && indexedTimestamp < maxTimestamp,
                 "It lacks the segment's largest timestamp, " + maxTimestamp + ".");
+        highStableOffset.ifPresent(note -> out.note(aborts.file(), note));
         // A running broker writes the entry after the marker.
         report(
                 out,

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
@@ -33,8 +34,13 @@ final class IndexFile implements Closeable {
         }
     }
 
-    /** @param value the position, timestamp or producer id that the index has for the offset */
-    record Entry(long offset, long value, Document fields) {}
+    /**
+     * One entry of an index.
+     *
+     * @param value the position, timestamp or producer id that the index has for the offset
+     * @param stableOffset present only in a transaction index
+     */
+    record Entry(long offset, long value, OptionalLong stableOffset, Document fields) {}
 
     private final Kind kind;
     private final Segment segment;
@@ -107,6 +113,7 @@ final class IndexFile implements Closeable {
                 yield new Entry(
                         aborted.get(2),
                         aborted.get(0),
+                        OptionalLong.of(aborted.get(3)),
                         Document.of("producerId", aborted.get(0))
                                 .with("firstOffset", aborted.get(1))
                                 .with("lastOffset", aborted.get(2))
@@ -116,7 +123,11 @@ final class IndexFile implements Closeable {
     }
 
     private static Entry entry(long offset, String name, long value) {
-        return new Entry(offset, value, Document.of("offset", offset).with(name, value));
+        return new Entry(
+                offset,
+                value,
+                OptionalLong.empty(),
+                Document.of("offset", offset).with(name, value));
     }
 
     /** What is wrong with the file, given that each entry that matches a batch has been taken. */

@@ -22,6 +22,7 @@ final class SegmentDump {
     private final Decoder decoder;
     private final DumpOutput out;
     private final Producers producers = new Producers();
+    private final TransactionTracker transactions = new TransactionTracker();
     private long firstOffset = -1;
     private long lastOffset = -1;
     private long batches;
@@ -95,6 +96,7 @@ final class SegmentDump {
             if (isPrinted) {
                 out.item("batch", describe(batch, baseOffset, count, position));
             }
+            transactions.add(batch, baseOffset);
             if (batch.isControlBatch()) {
                 dumpMarkers(batch, isPrinted, indexes);
             } else if (isPrinted && options.records()) {
@@ -128,7 +130,8 @@ final class SegmentDump {
         for (Record record : batch) {
             ControlRecordType type = ControlRecordType.parse(record.key());
             if (type == ControlRecordType.ABORT) {
-                indexes.addAbort(batch, producers.openSince(batch.producerId()).isPresent());
+                indexes.addAbort(
+                        batch, producers.openSince(batch.producerId()).isPresent(), transactions.maxStableOffset());
             }
             if (isPrinted && (type == ControlRecordType.ABORT || type == ControlRecordType.COMMIT)) {
                 out.item(

@@ -211,6 +211,46 @@ class DumpTest {
         assertThat(dump(log).exitsWith(1).out()).contains("Entry 3 consists of zeros");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "the other transaction begins after the marker, a A3 a b, 1, 3, 2",
+        "only the first wrong entry is named, a A4 a A9 b, 1, 4, 2",
+        "another transaction is open, b a A3, 2, 3, 0",
+        "the oldest open transaction counts, a b c b A2, 4, 2, 1",
+        "the open transaction began in an earlier segment, b | a A1, 2, 1, 0",
+        "the log is compacted, - a - A5 - b, 3, 5, 4"
+    })
+    void tooHighAStableOffsetIsNotedInASoundLog(String situation, String history, int marker, int stored, int right)
+            throws IOException {
+        assertThat(dump(writeTransactions(history) + " --summary").exitsWith(0).out())
+                .as(situation)
+                .containsOnlyOnce("stable offset")
+                .containsPattern(
+                        "note .*txnindex.* at offset %d has too high a stable offset, %d instead of at most %d\\."
+                                .formatted(marker, stored, right))
+                .contains("Sound");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "no other transaction is open, a A2 a A4 b",
+        "another transaction is open, a b A1 B4",
+        "the other transaction was committed, b a B A4",
+        "the other producer has begun its next transaction, b B a b A3",
+        "the stable offset is too low, b B a A0",
+        "retention has deleted the start of the other transaction, - | a b A0",
+        "retention has deleted the aborted records, - | A2",
+        "compaction has removed the other transaction, a - A1 -",
+        "the segment with the other marker is missing, b - | a A4",
+        "the other marker is missing just before the abort, b a - | A4"
+    })
+    void aStableOffsetThatCanBeRightOrIsTooLowIsNotNoted(String situation, String history) throws IOException {
+        assertThat(dump(writeTransactions(history)).exitsWith(0).out())
+                .as(situation)
+                .contains("outcome=abort")
+                .doesNotContain("stable offset");
+    }
+
     @Test
     void readsTheOldFormats() throws IOException {
         Path old = write(
@@ -337,6 +377,41 @@ class DumpTest {
             }
         }
         return directory;
+    }
+
+    /**
+     * Writes a log with one offset for each word. "a" is a record of producer a, "A" is its commit, and "A3" is its
+     * abort with the stable offset 3. A dash is a missing offset, and a bar separates segments.
+     */
+    private Path writeTransactions(String history) throws IOException {
+        Path directory = Files.createDirectory(disk.resolve("payments-0"));
+        int offset = 0;
+        for (String words : history.split(" \\| ", -1)) {
+            try (LogSegment segment = open(directory, offset)) {
+                for (String word : words.split(" ", -1)) {
+                    appendWord(segment, offset++, word);
+                }
+            }
+        }
+        return directory;
+    }
+
+    private static void appendWord(LogSegment segment, int offset, String word) throws IOException {
+        char letter = word.charAt(0);
+        long producer = Character.toLowerCase(letter);
+        if (Character.isLowerCase(letter)) {
+            append(
+                    segment,
+                    MemoryRecords.withTransactionalRecords(
+                            offset, Compression.NONE, producer, V0, 0, 0, record(offset)));
+        } else if (Character.isUpperCase(letter)) {
+            boolean aborts = word.length() > 1;
+            var marker = new EndTransactionMarker(aborts ? ControlRecordType.ABORT : ControlRecordType.COMMIT, 0);
+            append(segment, MemoryRecords.withEndTransactionMarker(offset, 1000L + offset, 0, producer, V0, marker));
+            if (aborts) {
+                segment.txnIndex().append(new AbortedTxn(producer, 0, offset, Long.parseLong(word.substring(1))));
+            }
+        }
     }
 
     private static LogSegment open(Path directory, long baseOffset) throws IOException {

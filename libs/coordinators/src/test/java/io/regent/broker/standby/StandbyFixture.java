@@ -90,6 +90,11 @@ public final class StandbyFixture implements AutoCloseable {
     boolean compact() {
         LogFixture.roll(log());
         log().updateHighWatermark(log().logEndOffset());
+        return clean();
+    }
+
+    /** Runs one pass of the cleaner over the closed segments below the high watermark, if one is due. */
+    boolean clean() {
         time.sleep(1);
         return logs.cleaner().cleanDue();
     }

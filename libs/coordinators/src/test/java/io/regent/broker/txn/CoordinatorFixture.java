@@ -15,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -65,6 +66,7 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
     long leaderQueries;
 
     Optional<Errors> refusal = Optional.empty();
+    Consumer<Record> onAppend = entry -> {};
     int maxBatchBytes = 10_000;
     boolean fenced;
     long endOffset;
@@ -222,6 +224,7 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
         }
         List<String> ids = new ArrayList<>();
         for (Record entry : records.records()) {
+            onAppend.accept(entry);
             String id = StateRecords.id(entry.key());
             ids.add(id);
             stored.compute(

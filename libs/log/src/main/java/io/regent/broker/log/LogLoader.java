@@ -278,7 +278,10 @@ public final class LogLoader {
             producers.snapshots().deleteStrays(segments.baseOffsets());
         }
         if (atEnd.isEmpty()) {
-            new ProducerStateLoader(segments, environment.clock()).rebuild(producers, logStart, end, origin.clean());
+            // The recovery of a segment deletes the later snapshots, so their absence proves nothing then.
+
+            new ProducerStateLoader(segments, () -> config, environment.clock())
+                    .rebuild(producers, logStart, end, origin.clean() && !rebuilt);
         }
         producers.dateLoadedProducers(segments, environment.clock().earlierMs());
     }
@@ -361,7 +364,7 @@ public final class LogLoader {
             recoveredProducers = Optional.of(newProducers());
         }
         ProducerStates scratch = recoveredProducers.get();
-        new ProducerStateLoader(segments, environment.clock())
+        new ProducerStateLoader(segments, () -> config, environment.clock())
                 .rebuild(scratch, origin.logStartOffset(), segment.baseOffset(), false);
         recoverFrom(segment, scratch, Optional.empty());
     }

@@ -65,7 +65,7 @@ public final class LogMaintenance {
         this.epochs = epochs;
         this.producers = producers;
         this.watermarks = watermarks;
-        this.producerLoader = new ProducerStateLoader(store.segments(), environment.clock());
+        this.producerLoader = new ProducerStateLoader(store.segments(), store::config, environment.clock());
         this.snapshots = new ProducerSnapshots(producers, store.segments());
         this.resumePoints = new ResumePoints(store, producers, resumePoint);
         this.flusher = flush -> environment.later("flush-log", flush, 0);
@@ -189,8 +189,8 @@ public final class LogMaintenance {
             long end = store.endOffset();
             store.truncateBeyondEnd();
             // Move the producer state past the log end, because a state that is exactly at the log end would not be
-            // reloaded.
-            producers.setEndOffset(end + 1);
+            // reloaded. An empty state was empty before the append too.
+            producers.setEndOffset(producers.isEmpty() ? end : end + 1);
             rebuildProducers(end);
         }
     }
@@ -291,6 +291,9 @@ public final class LogMaintenance {
                 });
             }
             boolean flushed = offset < store.recoveryPoint();
+            // Without producers there is nothing to replay, unless the truncation removes the marker of an expired one.
+            boolean staysEmpty = producers.isEmpty()
+                    && !LogEnvironment.readingFiles(() -> producerLoader.mayHaveProducersFrom(offset));
             // Only this part counts as a pending write, since rebuilding the producers may read a whole segment.
             deleteSnapshots(store.writes().call(() -> {
                 resumePoints.withdrawAbove(offset);
@@ -298,6 +301,9 @@ public final class LogMaintenance {
             }));
             epochs.truncateFromEndAsyncFlush(offset);
             watermarks.moveLogStart(Math.min(offset, watermarks.logStartOffset()));
+            if (staysEmpty) {
+                producers.rewind(offset);
+            }
             rebuildProducers(offset);
             watermarks.limitToEnd();
             watermarks.checkOrder();

@@ -3,13 +3,10 @@ package io.regent.broker.log;
 import io.regent.common.Blocking;
 import java.io.EOFException;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.AbortedTxn;
@@ -52,9 +49,12 @@ final class LogReader {
             TailCache.Entry first = tail.locate(startOffset);
             if (first != null) {
                 FetchDataInfo found = slice(wanted, tail.segment(), first.position(), first.size());
-                return includeAbortedTransactions
+                Optional<FetchDataInfo> whole = includeAbortedTransactions
                         ? store.onDisk("reading", () -> withAbortedTransactions(tail.segment(), found))
-                        : found;
+                        : Optional.of(found);
+                if (whole.isPresent()) {
+                    return whole.get();
+                }
             }
         }
         return store.onDisk("reading", () -> {
@@ -94,10 +94,14 @@ final class LogReader {
             LogOffsetPosition first = locate(segment, startOffset);
             if (first != null) {
                 FetchDataInfo found = slice(wanted, segment, first.position, first.size);
-                return includeAbortedTransactions ? withAbortedTransactions(segment, found) : found;
+                Optional<FetchDataInfo> whole =
+                        includeAbortedTransactions ? withAbortedTransactions(segment, found) : Optional.of(found);
+                if (whole.isPresent()) {
+                    return whole.get();
+                }
             }
             next = store.segments().higherSegment(segment.baseOffset());
-            if (!store.holds(segment)) {
+            if (first != null || !store.holds(segment)) {
                 // The cleaner may have merged the following segments into this segment's replacement.
                 next = store.segments().floorSegment(startOffset).or(store.segments()::firstSegment);
             }
@@ -169,7 +173,9 @@ final class LogReader {
         }
     }
 
-    private FetchDataInfo withAbortedTransactions(LogSegment segment, FetchDataInfo found) throws IOException {
+    /** Adds the aborted transactions. Returns empty if segments were replaced, so that the read must be repeated. */
+    private Optional<FetchDataInfo> withAbortedTransactions(LogSegment segment, FetchDataInfo found)
+            throws IOException {
         OffsetPosition from = new OffsetPosition(
                 found.fetchOffsetMetadata.messageOffset, found.fetchOffsetMetadata.relativePositionInSegment);
         long upperBound = segment.fetchUpperBoundOffset(from, found.records.sizeInBytes())
@@ -177,12 +183,11 @@ final class LogReader {
                         .higherSegment(segment.baseOffset())
                         .map(LogSegment::baseOffset)
                         .orElse(store.endOffset()));
-        List<FetchResponseData.AbortedTransaction> aborted =
-                LogEnvironment.readingFiles(() -> collect(from.offset, upperBound, segment)).stream()
-                        .map(AbortedTxn::asAbortedTransaction)
-                        .toList();
-        return new FetchDataInfo(
-                found.fetchOffsetMetadata, found.records, found.firstEntryIncomplete, Optional.of(aborted));
+        return LogEnvironment.readingFiles(() -> AbortedTransactions.find(store, segment, from.offset, upperBound))
+                .map(entries ->
+                        entries.stream().map(AbortedTxn::asAbortedTransaction).toList())
+                .map(aborted -> new FetchDataInfo(
+                        found.fetchOffsetMetadata, found.records, found.firstEntryIncomplete, Optional.of(aborted)));
     }
 
     /**
@@ -193,20 +198,9 @@ final class LogReader {
     List<AbortedTxn> abortedTransactions(long baseOffset, long upperBound) {
         return store.segments()
                 .floorSegment(baseOffset)
-                .map(segment -> collect(0, upperBound, segment))
+                .map(segment -> AbortedTransactions.find(store, segment, 0, upperBound)
+                        .orElseThrow(() -> new KafkaStorageException(
+                                "A segment of " + store.topicPartition() + " was replaced during a read")))
                 .orElse(List.of());
-    }
-
-    private List<AbortedTxn> collect(long startOffset, long upperBound, LogSegment first) {
-        List<AbortedTxn> all = new ArrayList<>();
-        Iterator<LogSegment> later =
-                store.segments().higherSegments(first.baseOffset()).iterator();
-        LogSegment segment = first;
-        while (segment != null) {
-            var result = segment.collectAbortedTxns(startOffset, upperBound);
-            all.addAll(result.abortedTransactions);
-            segment = !result.isComplete && later.hasNext() ? later.next() : null;
-        }
-        return all;
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -18,9 +19,11 @@ import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.CompletedTxn;
+import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
 import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
+import org.apache.kafka.storage.internals.log.TxnMetadata;
 
 /**
  * Rebuilds the producer state at an offset by loading the newest earlier snapshot and replaying the records that
@@ -31,10 +34,15 @@ import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
 final class ProducerStateLoader {
     private static final int CHUNK_BYTES = 256 * 1024;
 
+    /** The most headers that are read to avoid a replay. That many take about as long as replaying a full segment. */
+    private static final int MAX_TAIL_BATCHES = 100_000;
+
     private final LogSegments segments;
+    private final Supplier<LogConfig> config;
     private final ExpiryClock clock;
 
-    ProducerStateLoader(LogSegments segments, ExpiryClock clock) {
+    ProducerStateLoader(LogSegments segments, Supplier<LogConfig> config, ExpiryClock clock) {
+        this.config = config;
         this.segments = segments;
         this.clock = clock;
     }
@@ -55,9 +63,12 @@ final class ProducerStateLoader {
             }
             return;
         }
-        boolean nobodyToForget = producers.isEmpty() && producers.endOffset() >= lastOffset;
+        boolean loadsSnapshot = producers.endOffset() != lastOffset;
         producers.truncateAndReload(logStartOffset, lastOffset);
-        if (lastOffset > producers.endOffset() && !nobodyToForget) {
+        while (loadsSnapshot && hasCompactedTransaction(producers)) {
+            producers.discardSnapshot(logStartOffset);
+        }
+        if (lastOffset > producers.endOffset()) {
             for (LogSegment segment : List.copyOf(segments.values(producers.endOffset(), lastOffset))) {
                 scan(producers, segment, logStartOffset, lastOffset, snapshotOffsets.contains(segment.baseOffset()));
             }
@@ -65,6 +76,41 @@ final class ProducerStateLoader {
         producers.setEndOffset(lastOffset);
         producers.reloaded(segments, clock.earlierMs());
         producers.takeSnapshot();
+    }
+
+    /**
+     * Whether a loaded snapshot has an open transaction whose first batch is gone from a compacted log. The cleaner may
+     * then have removed its marker too, and no replay would end the transaction.
+     */
+    private boolean hasCompactedTransaction(ProducerStates producers) throws IOException {
+        for (TxnMetadata open : producers.transactions().open()) {
+            long first = open.firstOffset.messageOffset;
+            Optional<LogSegment> segment = segments.floorSegment(first);
+            if (segment.isPresent() ? !hasBatchAt(segment.get(), first) : config.get().compact) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasBatchAt(LogSegment segment, long offset) throws IOException {
+        LogOffsetPosition found = segment.translateOffset(offset);
+        return found != null
+                && segment.log().batchesFrom(found.position).iterator().next().baseOffset() <= offset;
+    }
+
+    /** Whether any batch from this offset on has a producer id. Beyond {@link #MAX_TAIL_BATCHES}, it assumes so. */
+    boolean mayHaveProducersFrom(long offset) throws IOException {
+        int batches = 0;
+        for (LogSegment segment : segments.values(offset, Long.MAX_VALUE)) {
+            LogOffsetPosition start = segment.translateOffset(offset);
+            for (RecordBatch batch : segment.log().batchesFrom(start == null ? segment.size() : start.position)) {
+                if (batch.hasProducerId() || ++batches > MAX_TAIL_BATCHES) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /**

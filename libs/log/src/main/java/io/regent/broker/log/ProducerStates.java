@@ -165,11 +165,28 @@ final class ProducerStates {
         if (endOffset != logEndOffset) {
             phase = shared.isPresent() ? Phase.RELOADING : Phase.LOADING;
             forgottenUpTo = Math.min(forgottenUpTo, logEndOffset - 1);
-            table.clear();
-            transactions.clear();
-            endOffset = loadLatestSnapshot().orElse(logStartOffset);
+            reload(logStartOffset);
         }
         startAt(logStartOffset);
+    }
+
+    /** Deletes the snapshot that was just loaded, and returns to the one before it or to the log start. */
+    void discardSnapshot(long logStartOffset) throws IOException {
+        snapshots.delete(endOffset);
+        reload(logStartOffset);
+        startAt(logStartOffset);
+    }
+
+    private void reload(long logStartOffset) throws IOException {
+        table.clear();
+        transactions.clear();
+        endOffset = loadLatestSnapshot().orElse(logStartOffset);
+    }
+
+    /** Moves an empty state back over truncated records that had no producer. */
+    void rewind(long logEndOffset) {
+        forgottenUpTo = Math.min(forgottenUpTo, logEndOffset - 1);
+        endOffset = logEndOffset;
     }
 
     private OptionalLong loadLatestSnapshot() throws IOException {
@@ -248,9 +265,15 @@ final class ProducerStates {
         }
     }
 
-    /** Returns the last stable offset that follows from a transaction's end, for the index of aborted transactions. */
+    /**
+     * Returns the last stable offset that follows from a transaction's end, for the index of aborted transactions.
+     * Transactions that begin after the marker do not count, although they are open already if the same append has
+     * them.
+     */
     long lastStableOffset(CompletedTxn ending) {
-        return transactions.firstOpenExcept(ending.producerId).orElse(ending.lastOffset + 1);
+        return Math.min(
+                ending.lastOffset + 1,
+                transactions.firstOpenExcept(ending.producerId).orElse(Long.MAX_VALUE));
     }
 
     void completeTxn(CompletedTxn completed) {

@@ -1,13 +1,18 @@
 package io.regent.broker.log;
 
+import com.google.common.collect.Streams;
 import io.regent.broker.log.batch.DecompressionBuffers;
 import io.regent.broker.log.batch.UnreadableRecords;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.record.FileRecords.TimestampAndOffset;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
@@ -15,7 +20,6 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.utils.CloseableIterator;
 import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 import org.apache.kafka.storage.internals.log.LogSegment;
-import org.apache.kafka.storage.internals.log.TimestampOffset;
 
 /**
  * Finds offsets by timestamp, for ListOffsets. Any thread may call it, without a lock. It knows no remote storage: the
@@ -63,28 +67,57 @@ final class TimestampSearch {
         return new TimestampAndOffset(RecordBatch.NO_TIMESTAMP, offset, boxed);
     }
 
+    /**
+     * Finds the first record with the largest timestamp. The first segment that is searched has it, unless the record
+     * that its time index names was deleted or compacted.
+     */
     private Optional<TimestampAndOffset> newest() throws IOException {
-        LogSegment newest = null;
-        for (LogSegment each : List.copyOf(store.segments().values())) {
+        long start = watermarks.logStartOffset();
+        List<Map.Entry<Long, LogSegment>> byTimestamp = new ArrayList<>();
+        for (LogSegment each : List.copyOf(store.segments().values(start, Long.MAX_VALUE))) {
             LogSegment segment = times.checked(each);
-            if (newest == null || segment.maxTimestampSoFar() > newest.maxTimestampSoFar()) {
-                newest = segment;
+            byTimestamp.add(Map.entry(segment.maxTimestampSoFar(), segment));
+        }
+        byTimestamp.sort(Map.Entry.comparingByKey(Comparator.reverseOrder()));
+        OptionalLong largest = OptionalLong.empty();
+        for (Map.Entry<Long, LogSegment> each : byTimestamp) {
+            if (largest.isEmpty() || each.getKey() > largest.getAsLong()) {
+                largest = LongStream.concat(largest.stream(), largestIn(each.getValue(), start).stream())
+                        .max();
             }
         }
-        if (newest == null) {
-            return Optional.empty();
+        return largest.isPresent() ? firstAtOrAfter(largest.getAsLong()) : Optional.empty();
+    }
+
+    /** Returns the largest timestamp among a segment's records from an offset on. */
+    private static OptionalLong largestIn(LogSegment segment, long fromOffset) throws IOException {
+        long indexed = segment.maxTimestampSoFar();
+        if (firstIn(segment, indexed, fromOffset).isPresent()) {
+            // Format v0 has no timestamps.
+            boolean hasNone = indexed < 0 && segment.log().firstBatch().magic() == RecordBatch.MAGIC_VALUE_V0;
+            return hasNone ? OptionalLong.empty() : OptionalLong.of(indexed);
         }
-        TimestampOffset max = newest.readMaxTimestampAndOffsetSoFar();
-        int position = newest.offsetIndex().lookup(max.offset).position;
-        for (RecordBatch batch : newest.log().batchesFrom(position)) {
-            if (batch.maxTimestamp() == max.timestamp) {
-                // Format v0 has no timestamps.
-                return batch.magic() == RecordBatch.MAGIC_VALUE_V0
-                        ? Optional.empty()
-                        : firstIn(batch, max.timestamp, 0);
+        long largest = Long.MIN_VALUE;
+        for (RecordBatch batch : segment.log().batchesFrom(segment.offsetIndex().lookup(fromOffset).position)) {
+            if (batch.lastOffset() >= fromOffset
+                    && batch.maxTimestamp() > largest
+                    && !Objects.equals(batch.countOrNull(), 0)) {
+                largest = Math.max(
+                        largest, batch.baseOffset() < fromOffset ? largestIn(batch, fromOffset) : batch.maxTimestamp());
             }
         }
-        return Optional.empty();
+        return largest == Long.MIN_VALUE ? OptionalLong.empty() : OptionalLong.of(largest);
+    }
+
+    private static long largestIn(RecordBatch batch, long fromOffset) {
+        try (CloseableIterator<Record> records = batch.streamingIterator(DecompressionBuffers.SHARED)) {
+            return Streams.stream(records)
+                    .filter(record -> record.offset() >= fromOffset)
+                    .mapToLong(Record::timestamp)
+                    .reduce(Long.MIN_VALUE, Math::max);
+        } catch (OutOfMemoryError e) {
+            throw UnreadableRecords.tooLargeForMemory(e);
+        }
     }
 
     private static Optional<Integer> epochOf(RecordBatch batch) {

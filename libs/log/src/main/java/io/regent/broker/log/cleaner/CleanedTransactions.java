@@ -1,15 +1,14 @@
 package io.regent.broker.log.cleaner;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
-import java.util.Set;
+import java.util.Queue;
 import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
@@ -18,28 +17,23 @@ import org.apache.kafka.storage.internals.log.TransactionIndex;
 
 /**
  * Finds out, while a log is read from front to back, which batches belong to aborted transactions, and which
- * transaction markers have no records left. Used by one thread for one pass. It never removes a marker before the
- * records.
+ * transaction markers have no records left. Used by one thread for one pass, which may begin at any batch. It never
+ * removes a marker before the records.
  */
 final class CleanedTransactions {
-    private final PriorityQueue<AbortedTxn> toCome =
-            new PriorityQueue<>(Comparator.comparingLong(AbortedTxn::firstOffset));
-    private final Map<Long, Aborted> openAborted = new HashMap<>();
-    private final Set<Long> openCommitted = new HashSet<>();
+
+    /** Each producer's indexed aborts whose markers the pass has not passed, in the order of the log. */
+    private final Map<Long, Queue<AbortedTxn>> aborts = new HashMap<>();
+
+    /** The first offset that the pass has read of each producer's current transaction, oldest first. */
+    private final Map<Long, Long> firstOffsets = new LinkedHashMap<>();
+
     private Optional<TransactionIndex> cleanedIndex = Optional.empty();
 
-    /** An aborted transaction whose marker has not come yet. */
-    private static final class Aborted {
-        private final AbortedTxn transaction;
-        private boolean hasBatches;
-
-        Aborted(AbortedTxn transaction) {
-            this.transaction = transaction;
-        }
-    }
-
     void add(Collection<AbortedTxn> aborted) {
-        toCome.addAll(aborted);
+        for (AbortedTxn each : aborted) {
+            aborts.computeIfAbsent(each.producerId(), id -> new ArrayDeque<>(1)).add(each);
+        }
     }
 
     /** Sets the index that receives the aborted transactions whose records remain after cleaning. */
@@ -55,46 +49,44 @@ final class CleanedTransactions {
         if (!batch.isTransactional()) {
             return false;
         }
-        open(batch.lastOffset());
-        Aborted aborted = openAborted.get(batch.producerId());
-        if (aborted == null) {
-            openCommitted.add(batch.producerId());
-            return false;
-        }
-        aborted.hasBatches = true;
-        return true;
+        firstOffsets.putIfAbsent(batch.producerId(), batch.baseOffset());
+        return isAborted(batch);
     }
 
     private boolean canDiscardMarker(RecordBatch batch) throws IOException {
-        open(batch.lastOffset());
         Iterator<Record> records = batch.iterator();
         if (!records.hasNext()) {
             // The marker itself was removed in an earlier pass; the batch only kept the producer's state.
             return true;
         }
         return switch (ControlRecordType.parse(records.next().key())) {
-            case ABORT -> abortEnds(batch.producerId());
-            case COMMIT -> !openCommitted.remove(batch.producerId());
+            case ABORT -> abortEnds(batch);
+            case COMMIT -> firstOffsets.remove(batch.producerId()) == null;
             default -> false;
         };
     }
 
-    /** A marker stays for one more pass when records of its transaction were seen, and so does its index entry. */
-    private boolean abortEnds(long producerId) throws IOException {
-        Aborted aborted = openAborted.remove(producerId);
-        if (aborted == null || !aborted.hasBatches) {
-            return true;
+    /**
+     * Returns whether an abort marker has no records left. Otherwise it stays for one more pass, and so does its index
+     * entry. That entry is derived from the batches, which also restores one that an older cleaner has dropped.
+     */
+    private boolean abortEnds(RecordBatch marker) throws IOException {
+        Long first = firstOffsets.remove(marker.producerId());
+        if (first != null && cleanedIndex.isPresent()) {
+            long stable = firstOffsets.values().stream().findFirst().orElse(marker.nextOffset());
+            cleanedIndex.get().append(new AbortedTxn(marker.producerId(), first, marker.lastOffset(), stable));
         }
-        if (cleanedIndex.isPresent()) {
-            cleanedIndex.get().append(aborted.transaction);
-        }
-        return false;
+        return first == null;
     }
 
-    private void open(long offset) {
-        while (!toCome.isEmpty() && toCome.peek().firstOffset() <= offset) {
-            AbortedTxn next = toCome.poll();
-            openAborted.putIfAbsent(next.producerId(), new Aborted(next));
+    private boolean isAborted(RecordBatch batch) {
+        Queue<AbortedTxn> own = aborts.get(batch.producerId());
+        if (own == null) {
+            return false;
         }
+        while (!own.isEmpty() && own.peek().lastOffset() < batch.baseOffset()) {
+            own.remove();
+        }
+        return !own.isEmpty() && own.peek().firstOffset() <= batch.lastOffset();
     }
 }

@@ -12,10 +12,7 @@ import java.nio.ByteBuffer;
 import java.security.DigestException;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -23,7 +20,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.storage.internals.log.LastRecord;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegmentOffsetOverflowException;
@@ -99,7 +95,10 @@ final class LogCompaction {
         try {
             OffsetMap map = newMap();
             int maxEntries = (int) (map.slots() * resources.loadFactor());
-            long cleanedTo = new OffsetMapBuilder(candidate, map, maxEntries, resources.chunks(), checkWanted).build();
+            LastBatches lastBatches = new LastBatches(log);
+            long cleanedTo = new OffsetMapBuilder(
+                            candidate, map, maxEntries, lastBatches, resources.chunks(), checkWanted)
+                    .build();
             if (cleanedTo <= candidate.firstDirty() && cleanedTo < candidate.firstUncleanable()) {
                 throw new KafkaException("A single batch at offset " + candidate.firstDirty() + " of "
                         + log.topicPartition() + " has more keys than fit into log.cleaner.dedupe.buffer.size");
@@ -110,7 +109,6 @@ final class LogCompaction {
             long readBytes = bytesBelow(cleanedTo);
             long firstOffset = log.store().segments().firstSegmentBaseOffset().orElseThrow();
             transactions.add(log.abortedTransactions(firstOffset, candidate.firstUncleanable()));
-            Map<Long, LastRecord> lastRecords = lastRecords();
             ByteBuffer output = ByteBuffer.allocate(resources.chunks().capacity());
             boolean isComplete = true;
             for (List<LogSegment> group : groups(cleanedTo)) {
@@ -121,7 +119,7 @@ final class LogCompaction {
                 isComplete &= clean(
                         group,
                         source -> new RetentionFilter(
-                                pass, transactions, lastRecords, source.lastModified() > legacyHorizonMs),
+                                pass, transactions, lastBatches, source.lastModified() > legacyHorizonMs),
                         output);
             }
             if (!isComplete) {
@@ -319,16 +317,6 @@ final class LogCompaction {
             log.maintenance().split(source);
             throw new CleaningStates.CleaningAbortedException(log.topicPartition());
         }
-    }
-
-    private Map<Long, LastRecord> lastRecords() {
-        Map<Long, LastRecord> last = new HashMap<>();
-        log.producers().active().forEach((producerId, entry) -> {
-            OptionalLong offset =
-                    entry.lastDataOffset() >= 0 ? OptionalLong.of(entry.lastDataOffset()) : OptionalLong.empty();
-            last.put(producerId, new LastRecord(offset, entry.producerEpoch()));
-        });
-        return last;
     }
 
     private static void discard(LogSegment cleaned, Throwable cause) {

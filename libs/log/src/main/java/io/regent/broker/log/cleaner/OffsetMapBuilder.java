@@ -21,15 +21,22 @@ final class OffsetMapBuilder {
     private final CleaningCandidate candidate;
     private final OffsetMap map;
     private final int maxEntries;
+    private final LastBatches lastBatches;
     private final SegmentChunks chunks;
     private final Runnable checkWanted;
     private final CleanedTransactions transactions = new CleanedTransactions();
 
     OffsetMapBuilder(
-            CleaningCandidate candidate, OffsetMap map, int maxEntries, SegmentChunks chunks, Runnable checkWanted) {
+            CleaningCandidate candidate,
+            OffsetMap map,
+            int maxEntries,
+            LastBatches lastBatches,
+            SegmentChunks chunks,
+            Runnable checkWanted) {
         this.candidate = candidate;
         this.map = map;
         this.maxEntries = maxEntries;
+        this.lastBatches = lastBatches;
         this.chunks = chunks;
         this.checkWanted = checkWanted;
     }
@@ -59,6 +66,7 @@ final class OffsetMapBuilder {
             checkWanted.run();
             MemoryRecords records = chunks.read(segment.log(), position);
             for (RecordBatch batch : records.batches()) {
+                lastBatches.note(batch);
                 if (!transactions.canDiscard(batch) && !batch.isControlBatch() && !addBatch(batch)) {
                     return false;
                 }

@@ -3,12 +3,10 @@ package io.regent.broker.log.cleaner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.DigestException;
-import java.util.Map;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.MemoryRecords.RecordFilter;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
-import org.apache.kafka.storage.internals.log.LastRecord;
 import org.apache.kafka.storage.internals.log.OffsetMap;
 
 /**
@@ -21,25 +19,19 @@ final class RetentionFilter extends RecordFilter {
     private final long end;
     private final RemovalLimit limit;
     private final CleanedTransactions transactions;
-    private final Map<Long, LastRecord> lastRecords;
+    private final LastBatches lastBatches;
     private final boolean retainLegacyTombstones;
     private boolean discardBatch;
 
-    /**
-     * @param lastRecords the last record of each active producer
-     * @param retainLegacyTombstones whether tombstones of formats before v2, which carry no horizon, stay
-     */
+    /** @param retainLegacyTombstones whether tombstones of formats before v2, which carry no horizon, stay */
     RetentionFilter(
-            Pass pass,
-            CleanedTransactions transactions,
-            Map<Long, LastRecord> lastRecords,
-            boolean retainLegacyTombstones) {
+            Pass pass, CleanedTransactions transactions, LastBatches lastBatches, boolean retainLegacyTombstones) {
         super(pass.nowMs(), pass.deleteRetentionMs());
         this.map = pass.map();
         this.end = pass.end();
         this.limit = pass.limit();
         this.transactions = transactions;
-        this.lastRecords = lastRecords;
+        this.lastBatches = lastBatches;
         this.retainLegacyTombstones = retainLegacyTombstones;
     }
 
@@ -74,21 +66,10 @@ final class RetentionFilter extends RecordFilter {
 
     private BatchRetention retention(RecordBatch batch) {
         boolean isLast = batch.nextOffset() == end && batch.magic() >= RecordBatch.MAGIC_VALUE_V2;
-        if (isLast || (batch.hasProducerId() && holdsProducerState(batch))) {
+        if (isLast || lastBatches.contains(batch)) {
             return BatchRetention.RETAIN_EMPTY;
         }
         return discardBatch ? BatchRetention.DELETE : BatchRetention.DELETE_EMPTY;
-    }
-
-    /** The batch with a producer's last sequence, or the marker with its last epoch, must be found after a restart. */
-    private boolean holdsProducerState(RecordBatch batch) {
-        LastRecord last = lastRecords.get(batch.producerId());
-        if (last == null) {
-            return false;
-        }
-        return last.lastDataOffset.isPresent()
-                ? batch.lastOffset() == last.lastDataOffset.getAsLong()
-                : batch.isControlBatch() && batch.producerEpoch() == last.producerEpoch;
     }
 
     @Override

@@ -150,7 +150,13 @@ public final class FutureLog {
         long ours = log.endOffsetForEpoch(theirs.get().leaderEpoch())
                 .map(OffsetAndEpoch::offset)
                 .orElse(current.logStartOffset());
-        truncateCopyTo(Math.min(end, Math.min(ours, theirs.get().offset())));
+        long common = Math.min(end, Math.min(ours, theirs.get().offset()));
+        if (common <= current.logStartOffset()) {
+            // The current log knows no epochs below its start, so the copy may differ there too.
+            restartAt(current.logStartOffset());
+        } else {
+            truncateCopyTo(common);
+        }
         return true;
     }
 

@@ -18,16 +18,16 @@ import org.apache.kafka.server.config.AbstractKafkaConfig;
  * A log manager of a test, with the directories a and b, that can be stopped and started again. Its cleaner has no
  * threads.
  */
-final class ManagedLogs implements AutoCloseable {
-    final FakeTime time;
-    final Map<String, String> brokerConfig = new HashMap<>();
-    final Properties topicConfig = new Properties();
-    FakeScheduler scheduler;
-    LogManager manager;
+public final class ManagedLogs implements AutoCloseable {
+    public final FakeTime time;
+    public final Map<String, String> brokerConfig = new HashMap<>();
+    public final Properties topicConfig = new Properties();
+    public FakeScheduler scheduler;
+    public LogManager manager;
 
     private final Path root;
 
-    ManagedLogs(Path root, FakeTime time) {
+    public ManagedLogs(Path root, FakeTime time) {
         this.root = root;
         this.time = time;
         brokerConfig.put("log.dirs", dir("a") + "," + dir("b"));
@@ -35,11 +35,11 @@ final class ManagedLogs implements AutoCloseable {
         brokerConfig.put("transaction.partition.verification.enable", "false");
     }
 
-    String dir(String name) {
+    public String dir(String name) {
         return root.resolve(name).toString();
     }
 
-    void start() {
+    public void start() {
         scheduler = new FakeScheduler(time);
         manager = new LogManager(
                 LogManagerSettings.from(new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, brokerConfig, false)),
@@ -51,12 +51,12 @@ final class ManagedLogs implements AutoCloseable {
         manager.startup(topic -> topicConfig, (dir, lost) -> {});
     }
 
-    PartitionLog log(TopicPartition topicPartition) {
+    public PartitionLog log(TopicPartition topicPartition) {
         return manager.getOrCreate(topicPartition, Optional.empty(), true);
     }
 
     /** Leaves the files as a killed process does. */
-    void crash() {
+    public void crash() {
         manager.stopWriting();
         manager.close();
     }

@@ -1,0 +1,73 @@
+package io.regent.broker.log;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.storage.internals.log.AbortedTxn;
+import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.TxnIndexSearchResult;
+
+/**
+ * Searches the transaction indexes of a log. Any thread may call it, without a lock.
+ *
+ * <p>An abort is indexed in the segment of its marker, which may lie far behind its records. Each entry has a stable
+ * offset, below which no later entry begins, so the search ends at the first entry that is stable up to the wanted
+ * bound. A right stable offset never exceeds the offset after the marker. The followers of Kafka and of Regent 1.1.0
+ * and older write higher ones, which are limited to that offset here. Their indexes thus need no repair.
+ */
+final class AbortedTransactions {
+    private AbortedTransactions() {}
+
+    /**
+     * Finds the aborted transactions that overlap a range of offsets.
+     *
+     * @param first the segment in which the search begins
+     * @return empty if a segment was replaced or removed meanwhile, since entries may then have been missed
+     */
+    static Optional<List<AbortedTxn>> find(SegmentStore store, LogSegment first, long fromOffset, long upperBound) {
+        List<AbortedTxn> found = new ArrayList<>();
+        Optional<LogSegment> next = Optional.of(first);
+        while (next.isPresent()) {
+            LogSegment segment = next.get();
+            TxnIndexSearchResult read = read(segment, upperBound);
+            for (AbortedTxn entry : read.abortedTransactions) {
+                if (entry.lastOffset() >= fromOffset && entry.firstOffset() < upperBound) {
+                    found.add(entry);
+                }
+            }
+            next = read.isComplete ? Optional.empty() : store.segments().higherSegment(segment.baseOffset());
+            // The cleaner replaces a segment before it removes those that it has merged into it.
+            if (!store.holds(segment)) {
+                return Optional.empty();
+            }
+        }
+        // A closed index looks empty.
+        store.requireOpen();
+        return Optional.of(found);
+    }
+
+    /** Reads one index. Kafka's class stops at a wrong stable offset too, and is then called with a higher bound. */
+    private static TxnIndexSearchResult read(LogSegment segment, long upperBound) {
+        long stopAt = upperBound;
+        while (true) {
+            TxnIndexSearchResult read = segment.collectAbortedTxns(0, stopAt);
+            List<AbortedTxn> entries = read.abortedTransactions;
+            if (entries.isEmpty()) {
+                return read;
+            }
+            AbortedTxn last = entries.getLast();
+            if (stableOffsetOf(last) >= upperBound) {
+                return new TxnIndexSearchResult(entries, true);
+            }
+            if (last.lastStableOffset() < stopAt) {
+                // The index has ended, or has reached a transaction that lies wholly beyond the bound.
+                return read;
+            }
+            stopAt = Math.addExact(last.lastStableOffset(), 1);
+        }
+    }
+
+    private static long stableOffsetOf(AbortedTxn entry) {
+        return Math.min(entry.lastStableOffset(), entry.lastOffset() + 1);
+    }
+}

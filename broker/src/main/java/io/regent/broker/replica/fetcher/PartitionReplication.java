@@ -145,13 +145,53 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
         own.truncateFullyAndStartAt(leaderStart);
     }
 
-    /** A truncation below the log start leaves nothing, so the replica needs the leader's whole log. */
+    /** Truncates the log, or empties it if none of the leader's records would remain. */
     private static void truncateOrRefetch(FollowerLog own, PartitionLog log, long offset, long leaderStart) {
         if (offset < log.logStartOffset() && leaderStart >= 0 && leaderStart < offset) {
             refetch(own, log, leaderStart);
+        } else if (offset <= leaderStart && log.logStartOffset() < leaderStart) {
+            restartAtLeaderStart(own, log, leaderStart);
         } else {
             own.truncateTo(offset);
         }
+    }
+
+    /**
+     * Empties a log that has only records which the leader has deleted. They may be the records of a former leader,
+     * whose transactions would never end, and whose last batch may overlap the leader's first.
+     */
+    private static void restartAtLeaderStart(FollowerLog own, PartitionLog log, long leaderStart) {
+        LOG.warn(
+                "Restarting {} with an empty log at the leader's log start offset {}: the local log ended at {}",
+                log.topicPartition(),
+                leaderStart,
+                log.logEndOffset());
+        own.truncateFullyAndStartAt(leaderStart);
+    }
+
+    /**
+     * Removes records of earlier epochs that the leader could not compare with its own. It knows no epochs below its
+     * log start, and if it has copied a compacted log, it knows only the first remaining record of each epoch.
+     *
+     * @return whether the log has changed, so that the response does not continue it
+     */
+    private static boolean dropUncompared(
+            FollowerLog own, PartitionLog log, FetchState state, FetchResponseData.PartitionData data) {
+        if (state.lastFetchedEpoch().orElse(state.leaderEpoch()) >= state.leaderEpoch()) {
+            return false;
+        }
+        long end = log.logEndOffset();
+        boolean hasUncommitted = log.highWatermark() < end;
+        if (data.logStartOffset() == end && log.logStartOffset() < end && (hasUncommitted || state.lagging())) {
+            restartAtLeaderStart(own, log, end);
+            return true;
+        }
+        // A replica that ends below the leader's high watermark is outside the ISR, so nobody counts on these records.
+        if (log.config().compact && hasUncommitted && end < data.highWatermark()) {
+            truncateOrRefetch(own, log, log.highWatermark(), data.logStartOffset());
+            return true;
+        }
+        return false;
     }
 
     private FollowerLog ownLog(Partition partition, FetchState state) {
@@ -288,6 +328,9 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
 
     private FetchState append(
             Partition partition, PartitionLog log, FetchState state, FetchResponseData.PartitionData data) {
+        if (dropUncompared(ownLog(partition, state), log, state, data)) {
+            return state.atEndOf(log);
+        }
         long removedBelow = state.offset() < data.highWatermark()
                 ? CompactionTags.REMOVED_BELOW.in(data).orElse(0)
                 : 0;
@@ -408,12 +451,7 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
             LOG.warn("Truncating {} from {} to the leader's log end offset {}", topicPartition, end, leaderEnd);
             truncateOrRefetch(ownLog(partition, state), log, leaderEnd, leaderStart);
         } else if (leaderStart > end) {
-            LOG.warn(
-                    "Restarting {} with an empty log at the leader's log start offset {}: the local log ended at {}",
-                    topicPartition,
-                    leaderStart,
-                    end);
-            ownLog(partition, state).truncateFullyAndStartAt(leaderStart);
+            restartAtLeaderStart(ownLog(partition, state), log, leaderStart);
         }
         return pausedIfStuck(
                 partition,

@@ -116,15 +116,7 @@ public final class TestBroker implements AutoCloseable {
                 scheduler,
                 traffic);
         logs.claim(id, "cluster-a");
-        ReplicaSettings settings = new ReplicaSettings(
-                id,
-                OUTGOING,
-                LAG_MS,
-                5_000,
-                new ReplicaSettings.FetcherSettings(
-                        1, 1 << 20, 10 << 20, 1, fetchWaitMs, 200, 70_000, SocketSettings.DEFAULT),
-                new ReplicationThrottle.Window(11, 1),
-                new ReplicaSettings.MoveSettings(1, new ReplicationThrottle.Window(11, 1)));
+        ReplicaSettings settings = settings(id, fetchWaitMs);
         context = new PartitionContext(
                 settings,
                 new MonotonicTime(clock),
@@ -149,6 +141,18 @@ public final class TestBroker implements AutoCloseable {
                         Runnable::run));
         logs.startup(this::configOf, replicas.logDirFailureListener());
         replicas.startup();
+    }
+
+    public static ReplicaSettings settings(int id, int fetchWaitMs) {
+        return new ReplicaSettings(
+                id,
+                OUTGOING,
+                LAG_MS,
+                5_000,
+                new ReplicaSettings.FetcherSettings(
+                        1, 1 << 20, 10 << 20, 1, fetchWaitMs, 200, 70_000, SocketSettings.DEFAULT),
+                new ReplicationThrottle.Window(11, 1),
+                new ReplicaSettings.MoveSettings(1, new ReplicationThrottle.Window(11, 1)));
     }
 
     private Properties configOf(String topic) {

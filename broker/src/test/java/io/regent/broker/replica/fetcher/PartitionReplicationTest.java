@@ -279,6 +279,45 @@ class PartitionReplicationTest {
                 .isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "compact, 3, 1, 9, 1",
+        "compact, 3, 1, 3, 3",
+        "compact, 3, 3, 9, 3",
+        "compact, 5, 1, 9, 3",
+        "delete, 3, 1, 9, 3"
+    })
+    void onlyACompactedReplicaThatIsBehindRefetchesTheUncommittedRecordsOfAnEarlierEpoch(
+            String policy, int epoch, long ownWatermark, long leaderWatermark, long nextFetch) {
+        follower.topicConfig.put("cleanup.policy", policy);
+        follower.context.logs().updateConfig(TestBroker.TOPIC, follower.topicConfig);
+        FetchState next = replication.apply(
+                partition,
+                beginning,
+                answer(batch(0, epoch, "a"), batch(1, epoch, "b"), batch(2, epoch, "c"))
+                        .setHighWatermark(ownWatermark));
+
+        assertThat(replication
+                        .apply(partition, next, answer().setHighWatermark(leaderWatermark))
+                        .offset())
+                .isEqualTo(nextFetch);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1, 2, true", "3, 1, 1, false", "3, 2, 2, false", "5, 1, 2, false"})
+    void aReplicaInSyncIsEmptiedOnlyIfTheLeaderHasDeletedAllItsUncomparedRecords(
+            int epoch, long ownWatermark, long leaderStart, boolean isEmptied) {
+        FetchState next = replication.apply(
+                partition,
+                beginning,
+                answer(batch(0, epoch, "a"), batch(1, epoch, "b")).setHighWatermark(ownWatermark));
+
+        next = replication.apply(partition, next, answer().setHighWatermark(2).setLogStartOffset(leaderStart));
+
+        assertThat(next.offset()).isEqualTo(2);
+        assertThat(partition.log().orElseThrow().sizeInBytes() == 0).isEqualTo(isEmptied);
+    }
+
     @Test
     void aReplicaThatDivergesBelowItsStartRestartsAtTheLeadersStart() {
         assertThat(replication

@@ -212,4 +212,20 @@ class StoredDataIT {
             new StoredTransactions(nodes).verify();
         }
     }
+
+    @Test
+    void theWrongTransactionIndexOfTheSeventhReleaseGivesExactlyTheCommittedRecords() throws Exception {
+        unpack("10260f50", "aborts.zip");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            nodes.start(1, Map.of());
+            var history = new AbortedTransactions(nodes.address("PLAINTEXT"), AbortedTransactions.STORED_TOPIC);
+            Path log = nodes.file("broker-1/" + history.partition());
+
+            assertThat(AbortedTransactions.wrongEntries(log)).isNotEmpty();
+            history.verify(1000);
+            history.verify(10_000);
+            assertThat(StoredFiles.regent("dump", log.toString(), "--summary"))
+                    .contains("too high a stable offset", "Sound");
+        }
+    }
 }

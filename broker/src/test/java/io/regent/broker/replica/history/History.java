@@ -31,8 +31,8 @@ import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
  * replica whenever that has caught up.
  */
 final class History implements AutoCloseable {
-    private static final int USUAL_STEPS = 22;
-    private static final int MOST_STEPS = 70;
+    private static final int USUAL_STEPS = 12;
+    private static final int MOST_STEPS = 50;
 
     /** The most fetches in which a replica must catch up. No history has half as many batches. */
     private static final int MAX_FETCHES = 1_000;
@@ -40,14 +40,14 @@ final class History implements AutoCloseable {
     private static final long DELETE_RETENTION_MS = 100;
 
     private enum Step {
-        WRITE(6),
+        WRITE(1),
         FETCH(2),
         CATCH_UP(1),
-        COMMIT(4),
+        COMMIT(1),
         ELECT(1),
         FAIL_OVER(3),
-        DELETE_RECORDS(2),
-        EXPIRE_PRODUCERS(2),
+        DELETE_RECORDS(3),
+        EXPIRE_PRODUCERS(3),
         ROLL(2),
         SEAL(2),
         COMPACT(5),
@@ -102,7 +102,7 @@ final class History implements AutoCloseable {
                 "min.cleanable.dirty.ratio",
                 "0",
                 "segment.bytes",
-                pick(List.of("500", "1500", "100000")),
+                pick(List.of("500", "1500", "100000", "100000")),
                 "segment.index.bytes",
                 "4096",
                 "index.interval.bytes",
@@ -123,12 +123,17 @@ final class History implements AutoCloseable {
     void run() throws IOException {
         // Each history lacks some steps, since one step can hide the faults of another.
         List<Step> steps = Stream.of(Step.values())
-                .filter(step -> step == Step.WRITE || step == Step.COMMIT || random.nextInt(3) > 0)
+                .filter(step -> step == Step.WRITE || random.nextInt(3) > 0)
                 .filter(step -> step != Step.COMPACT || compacted)
                 .flatMap(step -> Collections.nCopies(step.weight, step).stream())
                 .toList();
         elect(replicas.getFirst());
         for (int left = random.nextInt(10) == 0 ? MOST_STEPS : USUAL_STEPS; left > 0; left--) {
+            for (Step traffic : List.of(Step.WRITE, Step.COMMIT)) {
+                if (random.nextBoolean()) {
+                    take(traffic, leader);
+                }
+            }
             take(pick(steps), random.nextInt(3) == 0 ? leader : pick(replicas));
         }
         endTransactions();
@@ -151,7 +156,7 @@ final class History implements AutoCloseable {
                 + ", end " + log.logEndOffset() + ", segments "
                 + log.store().segments().baseOffsets());
         switch (step) {
-            case WRITE -> repeat(7, () -> write(producers.next(judge, epoch)));
+            case WRITE -> repeat(10, () -> write(producers.next(judge, epoch)));
             case FETCH -> repeat(8, () -> fetch(replica));
             case CATCH_UP -> catchUp(replica);
             case COMMIT -> commit();
@@ -178,7 +183,7 @@ final class History implements AutoCloseable {
                 .isEqualTo(judge.end());
         judge.add(batch);
         // A busy log takes a snapshot after every few megabytes, wherever that falls.
-        if (batch.kind().isInTransaction() && random.nextInt(6) == 0) {
+        if (batch.kind().isInTransaction() && random.nextInt(4) == 0) {
             leader.log().maintenance().seal().publish();
         }
     }
@@ -190,7 +195,7 @@ final class History implements AutoCloseable {
     }
 
     private void expireProducers() {
-        if (random.nextBoolean()) {
+        if (random.nextInt(4) > 0) {
             endTransactions();
             commit();
         }
@@ -198,7 +203,7 @@ final class History implements AutoCloseable {
         time.sleep(TimeUnit.HOURS.toMillis(25));
         producers.expire();
         replicas.stream().filter(replica -> random.nextInt(4) > 0).forEach(Replica::runJobs);
-        if (random.nextBoolean()) {
+        if (random.nextInt(4) > 0) {
             failOver();
         }
     }
@@ -248,7 +253,7 @@ final class History implements AutoCloseable {
 
     /** Lets each follower in the ISR fetch or leave, and commits what the remaining members have. */
     private void commit() {
-        isr.removeIf(member -> !member.equals(leader) && random.nextInt(6) == 0);
+        isr.removeIf(member -> !member.equals(leader) && random.nextInt(10) == 0);
         List.copyOf(isr).forEach(member -> repeat(8, () -> fetch(member)));
         long common = isr.stream()
                 .mapToLong(member ->

@@ -28,6 +28,11 @@ final class Producers {
     private final int transactionalProducers;
     private final int keys;
 
+    /** How many batches a producer writes in a row, on average. */
+    private final int meanBurst;
+
+    private long producer = 1;
+
     /** The lowest epoch of new work. A producer that has expired continues with a new epoch. */
     private int lowestEpoch;
 
@@ -35,6 +40,7 @@ final class Producers {
         this.random = random;
         this.time = time;
         this.transactionalProducers = 1 + random.nextInt(4);
+        this.meanBurst = 1 + random.nextInt(4);
         this.keys = 2 + random.nextInt(25);
     }
 
@@ -48,7 +54,9 @@ final class Producers {
     }
 
     Batch next(Judge written, int leaderEpoch) {
-        long producer = random.nextLong(Judge.NO_PRODUCER, transactionalProducers + 1L);
+        if (random.nextInt(meanBurst) == 0) {
+            producer = random.nextLong(Judge.NO_PRODUCER, transactionalProducers + 1L);
+        }
         if (producer == Judge.NO_PRODUCER) {
             return plain(written, leaderEpoch);
         }

@@ -11,6 +11,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 /** The randomized test's checks fail when they should, and its seed determines what it does. */
@@ -67,6 +71,32 @@ class ModelTest {
         assertThatThrownBy(() -> show(0, payload)).hasMessageContaining("open or aborted");
         ledger.release(List.of(payload));
         show(0, payload);
+    }
+
+    @Test
+    void aSmallFetchMustNameExactlyItsAbortedTransactions() {
+        assertThat(fetchTransaction(0, true, true)).isEqualTo(1);
+        assertThat(fetchTransaction(1, false, false)).isEqualTo(2);
+        assertThatThrownBy(() -> fetchTransaction(2, true, false)).hasMessageContaining("open or aborted");
+        assertThatThrownBy(() -> fetchTransaction(3, false, true)).hasMessageContaining("hidden");
+    }
+
+    private long fetchTransaction(int offset, boolean isAborted, boolean isNamed) {
+        Payload payload = new Payload(0, offset, Writer.Kind.TRANSACTIONAL, isAborted, 0, 0);
+        ledger.commit(PLAIN, offset, payload, "a writer");
+        ledger.release(isAborted ? List.of() : List.of(payload));
+        var named = new FetchResponseData.AbortedTransaction().setProducerId(7).setFirstOffset(offset);
+        var response = new FetchResponseData.PartitionData()
+                .setAbortedTransactions(isNamed ? List.of(named) : List.of())
+                .setRecords(MemoryRecords.withTransactionalRecords(
+                        offset,
+                        Compression.NONE,
+                        7,
+                        (short) 0,
+                        0,
+                        0,
+                        new SimpleRecord(payload.key(), payload.value())));
+        return SpotReader.show(PLAIN, offset, response, reading);
     }
 
     @Test

@@ -42,6 +42,16 @@ final class Reading {
                 .findFirst();
     }
 
+    /** Checks that the reader has got all records from one offset up to, but not including, another. */
+    synchronized void requireAll(TopicPartition partition, long from, long to) {
+        for (long offset : ledger.required(partition, isolation)) {
+            if (from <= offset && offset < to && !seenOf(partition).get(Math.toIntExact(offset))) {
+                throw new AssertionError(
+                        "A record was hidden from " + reader + " at " + ledger.describe(partition, offset));
+            }
+        }
+    }
+
     private BitSet seenOf(TopicPartition partition) {
         return seen.computeIfAbsent(partition, unused -> new BitSet());
     }

@@ -23,7 +23,7 @@ final class Rounds {
     /** A delay that usually lasts until the disk is repaired. */
     private static final int STALL_MS = 30_000;
 
-    private static final List<TopicPartition> ALL = Topic.partitionsOf(List.of(Topic.values()));
+    private static final List<TopicPartition> ALL = Topic.partitionsOf(Topic.DRAWN);
     private static final List<TopicPartition> ON_EVERY_BROKER = Topic.partitionsOf(
             Topic.LASTING.stream().filter(topic -> topic != Topic.MOVED).toList());
 
@@ -72,7 +72,7 @@ final class Rounds {
         steps.addAll(dice.shuffled(operations(victim)));
         // New records can hide a fault: they wake a forgotten fetch, and correct a wrong position.
         if (dice.chance(60)) {
-            steps.add(new Step("Pause the writers", 0, run -> run.traffic().setPaused(true)));
+            steps.add(new Step("Pause the writers", 0, run -> run.setPaused(true)));
         }
         steps.add(new Step("Repair all links", 1_000, Run::repairLinks));
         steps.add(new Step("Stall all links, and repair all disks", 1_200, Run::repairDisksBehindStalledLinks));

@@ -31,6 +31,12 @@ public final class Run implements AutoCloseable {
     /** A broker whose flushes are stalled may stop appending before its logs have rolled. */
     private static final Duration ROLL_WAIT = Duration.ofSeconds(6);
 
+    private static final List<IsolationLevel> BOTH_LEVELS = List.of(IsolationLevel.values());
+
+    /** One writer often aborts several transactions between two of the other's, and sometimes during one. */
+    private static final List<Writer.Pace> INTERLEAVED_PACES =
+            List.of(new Writer.Pace(1_500, 70), new Writer.Pace(6_000, 30));
+
     private final Setup setup;
     private final Cluster cluster;
     private final Journal journal;
@@ -40,6 +46,7 @@ public final class Run implements AutoCloseable {
     private final GroupOffsets offsets;
     private final DeletedKeys keys;
     private Traffic lasting;
+    private Traffic interleaved;
     private Traffic recreated;
     private int recreations;
 
@@ -58,8 +65,10 @@ public final class Run implements AutoCloseable {
     public void execute(Duration length) throws Exception {
         pinKafkasFetchers();
         startLastingTraffic();
+        startInterleavedTraffic();
         startRecreatedTraffic();
         lasting.awaitRecords();
+        interleaved.awaitRecords();
         keys.create(topics, setup);
 
         BadMachines machines = new BadMachines(setup);
@@ -74,6 +83,7 @@ public final class Run implements AutoCloseable {
         journal.require(topics::unfinishedReassignment);
         offsets.audit();
         recreated.audit(topics);
+        interleaved.audit(topics);
         lasting.audit(topics);
         compareReplicas();
     }
@@ -114,13 +124,18 @@ public final class Run implements AutoCloseable {
     }
 
     private void play(List<Step> round) throws Exception {
-        lasting.setPaused(false);
+        setPaused(false);
         for (Step step : round) {
             journal.note("  " + step.description());
             step.action().applyTo(this);
             journal.pass(step.pauseMs());
         }
         requireHealthy();
+    }
+
+    void setPaused(boolean paused) {
+        lasting.setPaused(paused);
+        interleaved.setPaused(paused);
     }
 
     void requireHealthy() throws InterruptedException {
@@ -151,6 +166,26 @@ public final class Run implements AutoCloseable {
         lasting.addConsumer(IsolationLevel.READ_UNCOMMITTED, "");
         lasting.addConsumer(IsolationLevel.READ_COMMITTED, setup.consumerRack());
         Setup.BROKERS.forEach(broker -> lasting.addWatch(broker, states));
+        Setup.BROKERS.forEach(broker -> lasting.addSpotReader(broker, BOTH_LEVELS, setup.seed()));
+    }
+
+    /**
+     * Kafka 3.9.2 shows aborted records as committed after it has caught up with the transactions of several producers.
+     * So those have a topic of their own, which is read with read_committed only from Regent's brokers.
+     */
+    private void startInterleavedTraffic() throws InterruptedException {
+        interleaved = new Traffic(cluster, journal, topics.create(List.of(Topic.INTERLEAVED)));
+        int id = setup.writers().size();
+        for (Writer.Pace pace : INTERLEAVED_PACES) {
+            interleaved.addWriter(
+                    new Writer.Profile(id++, Writer.Kind.TRANSACTIONAL, "none", 512, 0), pace, setup.seed());
+        }
+        for (int broker : Setup.BROKERS) {
+            interleaved.addSpotReader(
+                    broker,
+                    setup.runsKafka(broker) ? List.of(IsolationLevel.READ_UNCOMMITTED) : BOTH_LEVELS,
+                    setup.seed());
+        }
     }
 
     /**
@@ -233,7 +268,8 @@ public final class Run implements AutoCloseable {
         try (states;
                 keys;
                 Traffic first = lasting;
-                Traffic second = recreated) {
+                Traffic second = interleaved;
+                Traffic third = recreated) {
             admin.close(Duration.ZERO);
         }
     }

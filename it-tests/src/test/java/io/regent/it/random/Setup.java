@@ -84,7 +84,8 @@ public record Setup(
 
     private static Map<Topic, Map<String, String>> drawTopics(Dice dice) {
         Map<Topic, Map<String, String>> topics = new TreeMap<>();
-        for (Topic topic : Topic.values()) {
+        topics.put(Topic.INTERLEAVED, Topic.INTERLEAVED.settings());
+        for (Topic topic : Topic.DRAWN) {
             Map<String, String> settings = new TreeMap<>();
             settings.put(
                     "compression.type",

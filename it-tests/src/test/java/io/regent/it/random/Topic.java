@@ -26,10 +26,20 @@ enum Topic {
     /** The operator reassigns it. */
     MOVED(2, 2, Map.of("leader.replication.throttled.replicas", "*", "follower.replication.throttled.replicas", "*")),
     /** The operator deletes it and creates it again. */
-    RECREATED(2, 3, Map.of());
+    RECREATED(2, 3, Map.of()),
+    /**
+     * Several producers write transactions to it. With a dense offset index, a small fetch learns of hardly more
+     * aborted transactions than it needs, so that a missing one shows.
+     */
+    INTERLEAVED(1, 3, Map.of("index.interval.bytes", "1"));
 
+    /** The topics for which a seed draws settings and slow disks. */
+    static final List<Topic> DRAWN =
+            Stream.of(values()).filter(topic -> topic != INTERLEAVED).toList();
+
+    /** The topics that share one {@link Traffic} for the whole run. */
     static final List<Topic> LASTING =
-            Stream.of(values()).filter(topic -> topic != RECREATED).toList();
+            DRAWN.stream().filter(topic -> topic != RECREATED).toList();
 
     private final int partitions;
     private final int replicas;

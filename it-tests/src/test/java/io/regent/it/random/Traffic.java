@@ -25,6 +25,7 @@ final class Traffic implements AutoCloseable {
     private final List<Sender> senders = new ArrayList<>();
     private final List<JavaReader> consumers = new ArrayList<>();
     private final List<ReplicaReader> readers = new ArrayList<>();
+    private final List<SpotReader> spotReaders = new ArrayList<>();
 
     Traffic(Cluster cluster, Journal journal, Map<Topic, Uuid> created) {
         this.cluster = cluster;
@@ -47,7 +48,11 @@ final class Traffic implements AutoCloseable {
     }
 
     void addWriter(Writer.Profile profile, long seed) {
-        Writer writer = new Writer(profile, cluster, topics, ledger, new Dice(seed, "writer " + profile.id()));
+        addWriter(profile, Writer.Pace.usualFor(profile.kind()), seed);
+    }
+
+    void addWriter(Writer.Profile profile, Writer.Pace pace, long seed) {
+        Writer writer = new Writer(profile, pace, cluster, topics, ledger, new Dice(seed, "writer " + profile.id()));
         writers.add(writer);
         senders.add(threads.start(writer));
     }
@@ -62,6 +67,11 @@ final class Traffic implements AutoCloseable {
 
     void addReader(ReplicaReader.Profile profile) {
         readers.add(threads.start(new ReplicaReader(profile, cluster, topicIds, ledger)));
+    }
+
+    void addSpotReader(int broker, List<IsolationLevel> isolations, long seed) {
+        Dice dice = new Dice(seed, "spot reader " + broker);
+        spotReaders.add(threads.start(new SpotReader(broker, isolations, cluster, topicIds, ledger, dice)));
     }
 
     void addWatch(int broker, StoredStates states) {
@@ -101,6 +111,9 @@ final class Traffic implements AutoCloseable {
                 addReader(new ReplicaReader.Profile(broker, ApiKeys.FETCH.latestVersion(), AUDIT_PARTITION_BYTES)));
         for (ReplicaReader reader : readers) {
             journal.require(() -> reader.missing(admin.replicasOf(topics)));
+        }
+        for (SpotReader reader : spotReaders) {
+            journal.require(reader::unserved);
         }
         for (JavaReader consumer : consumers) {
             journal.require(() -> consumer.reading().missing(partitions));

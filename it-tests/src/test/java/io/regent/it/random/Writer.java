@@ -65,6 +65,13 @@ final class Writer implements Sender {
         }
     }
 
+    /** How long a writer may pause between two bursts, and how many of its transactions it aborts. */
+    record Pace(int maxPauseMs, int abortPercent) {
+        static Pace usualFor(Kind kind) {
+            return kind == Kind.TRANSACTIONAL ? new Pace(3_000, 30) : new Pace(800, 0);
+        }
+    }
+
     /** A writer pauses at this many unfinished sends, so that a slow machine gets less load. */
     private static final int MAX_PENDING = 300;
 
@@ -79,6 +86,7 @@ final class Writer implements Sender {
     private static final int POLL_MS = 20;
 
     private final Profile profile;
+    private final Pace pace;
     private final Map<String, Object> settings;
     private final List<TopicPartition> partitions;
     private final Ledger ledger;
@@ -91,8 +99,9 @@ final class Writer implements Sender {
     private volatile boolean paused;
     private volatile boolean sending;
 
-    Writer(Profile profile, Cluster cluster, List<Topic> topics, Ledger ledger, Dice dice) {
+    Writer(Profile profile, Pace pace, Cluster cluster, List<Topic> topics, Ledger ledger, Dice dice) {
         this.profile = profile;
+        this.pace = pace;
         this.settings = cluster.clientSettings(profile.settings());
         this.partitions = Topic.partitionsOf(topics.stream()
                 .filter(topic -> profile.kind() != Kind.TRANSACTIONAL || topic.keepsAllRecords())
@@ -147,7 +156,7 @@ final class Writer implements Sender {
             if (rushing) {
                 send(dice.some(partitions, 25), false);
             } else if (--stepsUntilBurst <= 0) {
-                stepsUntilBurst = dice.between(0, profile.kind() == Kind.TRANSACTIONAL ? 3_000 : 800) / POLL_MS;
+                stepsUntilBurst = dice.between(0, pace.maxPauseMs()) / POLL_MS;
                 burst();
             }
         }
@@ -168,7 +177,7 @@ final class Writer implements Sender {
     }
 
     private void transact(List<TopicPartition> targets) throws InterruptedException {
-        boolean abort = dice.chance(30);
+        boolean abort = dice.chance(pace.abortPercent());
         producer.initTransactions();
         producer.beginTransaction();
         List<Payload> sent = send(targets, abort);

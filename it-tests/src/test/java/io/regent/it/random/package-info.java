@@ -8,7 +8,8 @@
  * first violation reaches the {@code Journal} and ends the run.
  *
  * <p>{@code BadMachines} adds wrong clocks, power cuts and long absences. Their damage can stay hidden on a follower,
- * so at the end each replica leads in turn, and all must give the same {@code Answers}.
+ * so at the end each replica leads in turn, and all must give the same {@code Answers}. Throughout the run, a
+ * {@code SpotReader} takes small pieces from random offsets of each replica.
  *
  * <p>{@code AvailabilityIT} asks whether the cluster works. {@code BadLuck} draws events that lead from one
  * {@code Situation} to the next, and an {@code UnluckyCluster} applies them. The situation is the model: it says which

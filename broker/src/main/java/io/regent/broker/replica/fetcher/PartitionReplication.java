@@ -161,19 +161,19 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
      * whose transactions would never end, and whose last batch may overlap the leader's first.
      */
     private static void restartAtLeaderStart(FollowerLog own, PartitionLog log, long leaderStart) {
-        LOG.warn(
-                "Restarting {} with an empty log at the leader's log start offset {}: the local log ended at {}",
-                log.topicPartition(),
-                leaderStart,
-                log.logEndOffset());
+        LOG.atLevel(log.logEndOffset() < leaderStart ? Level.WARN : Level.INFO)
+                .log(
+                        "Restarting {} with an empty log at the leader's log start offset {}: the local log ended at {}",
+                        log.topicPartition(),
+                        leaderStart,
+                        log.logEndOffset());
         own.truncateFullyAndStartAt(leaderStart);
     }
 
     /**
-     * Removes records of earlier epochs that the leader could not compare with its own. It knows no epochs below its
-     * log start, and if it has copied a compacted log, it knows only the first remaining record of each epoch.
+     * Removes records of earlier epochs that the leader could not compare with its own.
      *
-     * @return whether the log has changed, so that the response does not continue it
+     * @return whether the response must not be appended
      */
     private static boolean dropUncompared(
             FollowerLog own, PartitionLog log, FetchState state, FetchResponseData.PartitionData data) {
@@ -187,11 +187,35 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
             return true;
         }
         // A replica that ends below the leader's high watermark is outside the ISR, so nobody counts on these records.
-        if (log.config().compact && hasUncommitted && end < data.highWatermark()) {
-            truncateOrRefetch(own, log, log.highWatermark(), data.logStartOffset());
+        if (!log.config().compact || !hasUncommitted || end >= data.highWatermark()) {
+            return false;
+        }
+        RecordBatch next = ((MemoryRecords) FetchResponse.recordsOrFail(data)).firstBatch();
+        if (next == null) {
+            // The leader's high watermark must not commit the records before a batch shows how its log continues.
             return true;
         }
-        return false;
+        if (!mayHideDivergence(next, log, state)) {
+            return false;
+        }
+        LOG.info(
+                "Fetching {} again from its high watermark {}: compaction may hide where the leader's log differs",
+                log.topicPartition(),
+                log.highWatermark());
+        truncateOrRefetch(own, log, log.highWatermark(), data.logStartOffset());
+        return true;
+    }
+
+    /**
+     * Whether the epoch of the leader's next batch may have begun earlier than the leader knows. If it has copied a
+     * compacted log, it knows only the first remaining record of each earlier leader's epoch.
+     */
+    private static boolean mayHideDivergence(RecordBatch next, PartitionLog log, FetchState state) {
+        int epoch = next.partitionLeaderEpoch();
+        // A lost checkpoint leaves the high watermark at the log start. Only a gap is worth copying the whole log then.
+        boolean knowsWatermark = log.highWatermark() > log.logStartOffset();
+        return epoch > state.lastFetchedEpoch().orElseThrow()
+                && (next.baseOffset() != log.logEndOffset() || (epoch < state.leaderEpoch() && knowsWatermark));
     }
 
     private FollowerLog ownLog(Partition partition, FetchState state) {
@@ -329,7 +353,7 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
     private FetchState append(
             Partition partition, PartitionLog log, FetchState state, FetchResponseData.PartitionData data) {
         if (dropUncompared(ownLog(partition, state), log, state, data)) {
-            return state.atEndOf(log);
+            return state.atEndOf(log).withLeaderHighWatermark(data.highWatermark());
         }
         long removedBelow = state.offset() < data.highWatermark()
                 ? CompactionTags.REMOVED_BELOW.in(data).orElse(0)

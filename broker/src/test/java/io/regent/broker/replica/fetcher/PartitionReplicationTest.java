@@ -280,27 +280,34 @@ class PartitionReplicationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "compact, 3, 1, 9, 1",
-        "compact, 3, 1, 3, 3",
-        "compact, 3, 3, 9, 3",
-        "compact, 5, 1, 9, 3",
-        "delete, 3, 1, 9, 3"
-    })
-    void onlyACompactedReplicaThatIsBehindRefetchesTheUncommittedRecordsOfAnEarlierEpoch(
-            String policy, int epoch, long ownWatermark, long leaderWatermark, long nextFetch) {
+    @CsvSource(
+            useHeadersInDisplayName = true,
+            value = {
+                "policy, own watermark, leader watermark, next offset, next epoch, next fetch",
+                "compact, 1, 9, 3, 4, 1",
+                "compact, 1, 9, 6, 5, 1",
+                "compact, 0, 9, 6, 4, 0",
+                "compact, 0, 9, 3, 4, 4",
+                "compact, 1, 9, 3, 5, 4",
+                "compact, 1, 9, 6, 3, 7",
+                "compact, 1, 3, 3, 4, 4",
+                "compact, 3, 9, 6, 4, 7",
+                "delete, 1, 9, 3, 4, 4"
+            })
+    void uncommittedRecordsAreFetchedAgainOnlyIfCompactionMayHideADivergence(
+            String policy, long ownWatermark, long leaderWatermark, long nextOffset, int nextEpoch, long nextFetch) {
         follower.topicConfig.put("cleanup.policy", policy);
         follower.context.logs().updateConfig(TestBroker.TOPIC, follower.topicConfig);
         FetchState next = replication.apply(
                 partition,
                 beginning,
-                answer(batch(0, epoch, "a"), batch(1, epoch, "b"), batch(2, epoch, "c"))
-                        .setHighWatermark(ownWatermark));
+                answer(batch(0, 3, "a"), batch(1, 3, "b"), batch(2, 3, "c")).setHighWatermark(ownWatermark));
 
-        assertThat(replication
-                        .apply(partition, next, answer().setHighWatermark(leaderWatermark))
-                        .offset())
-                .isEqualTo(nextFetch);
+        next = replication.apply(partition, next, answer().setHighWatermark(leaderWatermark));
+        next = replication.apply(
+                partition, next, answer(batch(nextOffset, nextEpoch, "d")).setHighWatermark(leaderWatermark));
+
+        assertThat(next.offset()).isEqualTo(nextFetch);
     }
 
     @ParameterizedTest

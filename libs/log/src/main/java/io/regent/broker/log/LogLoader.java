@@ -280,7 +280,7 @@ public final class LogLoader {
         if (atEnd.isEmpty()) {
             // The recovery of a segment deletes the later snapshots, so their absence proves nothing then.
 
-            new ProducerStateLoader(segments, () -> config, environment.clock())
+            new ProducerStateLoader(segments, environment.clock())
                     .rebuild(producers, logStart, end, origin.clean() && !rebuilt);
         }
         producers.dateLoadedProducers(segments, environment.clock().earlierMs());
@@ -364,8 +364,8 @@ public final class LogLoader {
             recoveredProducers = Optional.of(newProducers());
         }
         ProducerStates scratch = recoveredProducers.get();
-        new ProducerStateLoader(segments, () -> config, environment.clock())
-                .rebuild(scratch, origin.logStartOffset(), segment.baseOffset(), false);
+        new ProducerStateLoader(segments, environment.clock())
+                .rebuildBefore(segment, scratch, origin.logStartOffset(), config.compact);
         recoverFrom(segment, scratch, Optional.empty());
     }
 

@@ -65,7 +65,7 @@ public final class LogMaintenance {
         this.epochs = epochs;
         this.producers = producers;
         this.watermarks = watermarks;
-        this.producerLoader = new ProducerStateLoader(store.segments(), store::config, environment.clock());
+        this.producerLoader = new ProducerStateLoader(store.segments(), environment.clock());
         this.snapshots = new ProducerSnapshots(producers, store.segments());
         this.resumePoints = new ResumePoints(store, producers, resumePoint);
         this.flusher = flush -> environment.later("flush-log", flush, 0);

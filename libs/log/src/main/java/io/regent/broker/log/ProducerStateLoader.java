@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -19,11 +18,9 @@ import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.CompletedTxn;
-import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
 import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
-import org.apache.kafka.storage.internals.log.TxnMetadata;
 
 /**
  * Rebuilds the producer state at an offset by loading the newest earlier snapshot and replaying the records that
@@ -38,11 +35,9 @@ final class ProducerStateLoader {
     private static final int MAX_TAIL_BATCHES = 100_000;
 
     private final LogSegments segments;
-    private final Supplier<LogConfig> config;
     private final ExpiryClock clock;
 
-    ProducerStateLoader(LogSegments segments, Supplier<LogConfig> config, ExpiryClock clock) {
-        this.config = config;
+    ProducerStateLoader(LogSegments segments, ExpiryClock clock) {
         this.segments = segments;
         this.clock = clock;
     }
@@ -55,17 +50,34 @@ final class ProducerStateLoader {
      */
     void rebuild(ProducerStates producers, long logStartOffset, long lastOffset, boolean cleanWithoutSnapshots)
             throws IOException {
-        Set<Long> snapshotOffsets = snapshotOffsets(lastOffset);
         if (cleanWithoutSnapshots && producers.snapshots().latestOffset().isEmpty()) {
-            for (long offset : snapshotOffsets.stream().sorted().toList()) {
+            for (long offset : snapshotOffsets(lastOffset).stream().sorted().toList()) {
                 producers.setEndOffset(offset);
                 producers.takeSnapshot();
             }
             return;
         }
+        reload(producers, logStartOffset, lastOffset, false);
+    }
+
+    /**
+     * Rebuilds the state at the start of a segment that is to be recovered, and may not be among the opened ones yet.
+     */
+    void rebuildBefore(LogSegment segment, ProducerStates producers, long logStartOffset, boolean isCompacted)
+            throws IOException {
+        reload(
+                producers,
+                logStartOffset,
+                segment.baseOffset(),
+                isCompacted && !segments.contains(segment.baseOffset()));
+    }
+
+    private void reload(ProducerStates producers, long logStartOffset, long lastOffset, boolean hasUnseenGaps)
+            throws IOException {
+        Set<Long> snapshotOffsets = snapshotOffsets(lastOffset);
         boolean loadsSnapshot = producers.endOffset() != lastOffset;
         producers.truncateAndReload(logStartOffset, lastOffset);
-        while (loadsSnapshot && hasCompactedTransaction(producers)) {
+        while (loadsSnapshot && OutdatedSnapshots.isOutdated(producers, segments, hasUnseenGaps)) {
             producers.discardSnapshot(logStartOffset);
         }
         if (lastOffset > producers.endOffset()) {
@@ -76,27 +88,6 @@ final class ProducerStateLoader {
         producers.setEndOffset(lastOffset);
         producers.reloaded(segments, clock.earlierMs());
         producers.takeSnapshot();
-    }
-
-    /**
-     * Whether a loaded snapshot has an open transaction whose first batch is gone from a compacted log. The cleaner may
-     * then have removed its marker too, and no replay would end the transaction.
-     */
-    private boolean hasCompactedTransaction(ProducerStates producers) throws IOException {
-        for (TxnMetadata open : producers.transactions().open()) {
-            long first = open.firstOffset.messageOffset;
-            Optional<LogSegment> segment = segments.floorSegment(first);
-            if (segment.isPresent() ? !hasBatchAt(segment.get(), first) : config.get().compact) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean hasBatchAt(LogSegment segment, long offset) throws IOException {
-        LogOffsetPosition found = segment.translateOffset(offset);
-        return found != null
-                && segment.log().batchesFrom(found.position).iterator().next().baseOffset() <= offset;
     }
 
     /** Whether any batch from this offset on has a producer id. Beyond {@link #MAX_TAIL_BATCHES}, it assumes so. */

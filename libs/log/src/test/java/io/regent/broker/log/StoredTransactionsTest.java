@@ -31,6 +31,7 @@ import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
+import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
@@ -211,6 +212,24 @@ class StoredTransactionsTest {
         logs.manager.truncateTo(Map.of(ORDERS, 2L));
 
         assertThat(copy(1_000).producers().active().get(1L).lastSeq()).isZero();
+    }
+
+    @Test
+    void aSnapshotStaysIfTheMarkerOfItsCompactedTransactionFollowsIt() throws IOException {
+        write(1, "a", "overwritten");
+        write(1, "a", "committed");
+        roll(log);
+        end(1, COMMIT);
+        commitAll();
+        assertThat(logs.manager.cleaner().cleanDue()).isTrue();
+        Path snapshot = LogFileUtils.producerSnapshotFile(log.dir(), 2).toPath();
+        byte[] before = Files.readAllBytes(snapshot);
+        write(1, "b", "truncated");
+
+        logs.manager.truncateTo(Map.of(ORDERS, 3L));
+
+        assertThat(snapshot).hasBinaryContent(before);
+        assertThat(log.lastStableOffset()).isEqualTo(3);
     }
 
     private Properties withSmallSegments() {

@@ -1,11 +1,11 @@
-"""Deletes and creates a topic under a producer and three consumers, and prints how many new records each one reads.
+"""Deletes and creates a topic under its clients, and prints what consumers read and what commits store.
 
 Arguments: the bootstrap servers, the topic, and the seconds that each step may take.
 """
 import sys
 import time
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
 servers, topic, timeout = sys.argv[1], sys.argv[2], int(sys.argv[3])
@@ -21,8 +21,8 @@ def create_and_write(prefix, count):
     assert producer.flush(timeout) == 0
 
 
-def start(group):
-    settings = {"group.id": f"{topic}-{group}", "auto.offset.reset": "earliest"}
+def start(group, commits=True):
+    settings = {"group.id": f"{topic}-{group}", "auto.offset.reset": "earliest", "enable.auto.commit": commits}
     consumer = Consumer({**client, **settings})
     consumer.subscribe([topic])
     return consumer
@@ -39,27 +39,46 @@ def read(consumer, prefix, count):
     return sum(value.startswith(prefix) for value in values)
 
 
+def stored(consumer):
+    return consumer.committed([TopicPartition(topic, 0)], timeout)[0].offset
+
+
+def position(offset):
+    """Returns a position in another cluster, whose leader epoch the deleted topic has had too."""
+    return [TopicPartition(topic, 0, offset, leader_epoch=0)]
+
+
 create_and_write("old", 100)
-running, stopping, closing = start("running"), start("restarted"), start("late")
-assert read(running, "old", 100) == read(stopping, "old", 100) == read(closing, "old", 100) == 100
-old_position = closing.position(closing.assignment())
-closing.close()
+# A commit of the old position after the creation would be stored, as in Kafka.
+running, stopping = start("running", commits=False), start("restarted")
+assert read(running, "old", 100) == read(stopping, "old", 100) == 100
 stopping.close()
 
 admin.delete_topics([topic], operation_timeout=timeout)[topic].result()
 create_and_write("new", 300)
 
-# Whether close() commits the old position after the creation is a race, so this sends that commit itself.
-committer = Consumer({**client, "group.id": f"{topic}-late"})
-committer.commit(offsets=old_position, asynchronous=False)
-committer.close()
-
-restarted, late = start("restarted"), start("late")
+restarted = start("restarted")
 print("running:", read(running, "new", 300))
 print("restarted:", read(restarted, "new", 300))
-print("committed late:", read(late, "new", 300))
-late.commit(offsets=late.position(late.assignment()), asynchronous=False)
-print("new position:", late.committed(late.assignment(), timeout)[0].offset)
-late.close()
-running.close()
 restarted.close()
+
+running.commit(offsets=position(70), asynchronous=False)
+print("member:", stored(running))
+running.close()
+
+copied = f"{topic}-copied"
+observer = Consumer({**client, "group.id": copied})
+mirror = Producer({**client, "transactional.id": copied})
+mirror.init_transactions(timeout)
+mirror.begin_transaction()
+mirror.send_offsets_to_transaction(position(80), observer.consumer_group_metadata(), timeout)
+mirror.commit_transaction(timeout)
+print("transaction:", stored(observer))
+
+admin.alter_consumer_group_offsets([ConsumerGroupTopicPartitions(copied, position(90))])[copied].result()
+print("admin:", stored(observer))
+observer.close()
+
+continuing = start("copied")
+print("continued:", read(continuing, "new", 300))
+continuing.close()

@@ -33,7 +33,6 @@ public final class MetadataCache {
 
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
-    private final DeletedEpochs deletedEpochs = new DeletedEpochs();
     private final boolean forgetsEarlierTerms;
     private volatile int controllerEpoch = -1;
     private volatile MetadataSnapshot current = MetadataSnapshot.EMPTY;
@@ -89,13 +88,6 @@ public final class MetadataCache {
                 : missingError(topic, Errors.COORDINATOR_LOAD_IN_PROGRESS);
     }
 
-    /**
-     * Whether this broker has seen that a leader epoch belongs to a deleted topic, and not to the new one of its name.
-     */
-    public boolean isEpochOfDeletedTopic(String topic, int leaderEpoch) {
-        return deletedEpochs.contains(topic, leaderEpoch, current);
-    }
-
     /** Throws the error for a client unless the topic is announced, or was in ZooKeeper at the start. */
     public void requireTopic(String name) {
         if (unannounced.filter(topics -> topics.contains(name)).isEmpty() && !current.contains(name)) {
@@ -129,7 +121,6 @@ public final class MetadataCache {
         boolean isNewTerm = forgetsEarlierTerms && request.controllerEpoch() > controllerEpoch;
         SnapshotUpdate update = new SnapshotUpdate(isNewTerm ? MetadataSnapshot.EMPTY : current);
         MetadataSnapshot next = update.apply(request);
-        request.topicStates().forEach(topic -> deletedEpochs.update(topic.topicName(), current, next));
         current = next;
         controllerEpoch = request.controllerEpoch();
         waits.forEach(wait -> wait.check(next));

@@ -72,38 +72,6 @@ class MetadataCacheTest {
                 .getFirst();
     }
 
-    /** Deletes a topic in leader epoch 4, and announces one of the same name. */
-    private void recreate(Uuid id, int firstEpoch) {
-        update(twoBrokers(), state("orders", 0, 1, 1));
-        update(twoBrokers(), state("orders", 0, -2, 1));
-        ids.put("orders", id);
-        update(twoBrokers(), state("orders", 0, 1, 1).setLeaderEpoch(firstEpoch));
-        update(twoBrokers(), state("orders", 0, 1, 1).setLeaderEpoch(9));
-    }
-
-    @Test
-    void theEpochsBelowARecreatedTopicBelongToTheDeletedOne() {
-        recreate(Uuid.randomUuid(), 5);
-
-        assertThat(List.of(-1, 0, 4, 5, 9))
-                .filteredOn(epoch -> cache.isEpochOfDeletedTopic("orders", epoch))
-                .containsExactly(0, 4);
-    }
-
-    @Test
-    void aTopicThatBeginsAtEpochZeroAgainOwnsAllEpochs() {
-        recreate(Uuid.randomUuid(), 0);
-
-        assertThat(cache.isEpochOfDeletedTopic("orders", 0)).isFalse();
-    }
-
-    @Test
-    void aTopicThatComesBackWithItsIdKeepsItsEpochs() {
-        recreate(ORDERS_ID, 5);
-
-        assertThat(cache.isEpochOfDeletedTopic("orders", 4)).isFalse();
-    }
-
     @Test
     void aTopicWithAnotherIdReplacesAllPartitionsOfTheFormerOne() {
         update(twoBrokers(), state("orders", 0, 1, 1), state("orders", 1, 1, 1));

@@ -36,6 +36,12 @@ class RecreatedTopicIT {
                         "false",
                         "offsets.topic.num.partitions",
                         "1",
+                        "transaction.state.log.num.partitions",
+                        "1",
+                        "transaction.state.log.replication.factor",
+                        "1",
+                        "transaction.state.log.min.isr",
+                        "1",
                         "group.initial.rebalance.delay.ms",
                         "0",
                         "group.consumer.heartbeat.interval.ms",
@@ -66,7 +72,7 @@ class RecreatedTopicIT {
     }
 
     @Test
-    void librdkafkaReadsFromTheStartWhetherItKeepsRunningOrRestarts() throws Exception {
+    void librdkafkaReadsFromTheStartAndItsCommitsAreStoredAsTheyAre() throws Exception {
         Path environment = Path.of("target", "librdkafka");
         Programs.requireCondaPackage("python-confluent-kafka of conda-forge", environment);
         List<String> command = List.of(
@@ -77,6 +83,12 @@ class RecreatedTopicIT {
                 Long.toString(ItCluster.TIMEOUT.toSeconds()));
 
         assertThat(PeerProcess.run(command, "").succeeded().lines())
-                .contains("running: 300", "restarted: 300", "committed late: 300", "new position: 300");
+                .contains(
+                        "running: 300",
+                        "restarted: 300",
+                        "member: 70",
+                        "transaction: 80",
+                        "admin: 90",
+                        "continued: 210");
     }
 }

@@ -74,7 +74,6 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
             return;
         }
         OffsetCommitRequestData commit = body.data().duplicate().setTopics(known);
-        new StalePositions(metadata, request.context().clientInformation).rewind(commit);
         Responses.sendWhenDone(
                 groups.commit(request.context(), commit),
                 request,

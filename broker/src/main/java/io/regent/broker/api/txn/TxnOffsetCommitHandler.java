@@ -1,7 +1,6 @@
 package io.regent.broker.api.txn;
 
 import io.regent.broker.api.group.OffsetPartitionFilter;
-import io.regent.broker.api.group.StalePositions;
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.coordination.TransactionVerifier;
@@ -60,7 +59,6 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
             return;
         }
         TxnOffsetCommitRequestData commit = data.duplicate().setTopics(known);
-        new StalePositions(metadata, request.context().clientInformation).rewind(commit);
         Responses.sendWhenDone(
                 commit(request, commit),
                 request,

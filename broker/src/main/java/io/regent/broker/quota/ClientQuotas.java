@@ -49,8 +49,12 @@ public final class ClientQuotas implements TrafficLimits {
      */
     private static final int MAX_THROTTLE_MS = 5_000;
 
-    /** Consumers of one quota wait for the same moment. Without jitter, the closest one would always be served. */
-    private static final int FETCH_JITTER_MS = 200;
+    /**
+     * The longest pause of a refused consumer. The pause is random and independent of the debt: if all consumers aimed
+     * at its end, one that polls slowly would always be too late. On average, a refused consumer fetches as often as an
+     * idle one.
+     */
+    private static final int MAX_FETCH_PAUSE_MS = 1_000;
 
     /**
      * The first versions whose clients know THROTTLING_QUOTA_EXCEEDED. Older clients are served, and pause afterwards.
@@ -200,17 +204,16 @@ public final class ClientQuotas implements TrafficLimits {
     @Override
     public Verdict admitRecords(Request request, long bytes) {
         return limit(QuotaKind.FETCH, request)
-                .map(limit -> shown(limit, forConsumer(rates.admit(limit.metric(), limit.perSecond(), (double) bytes))))
+                .map(limit -> admitRecords(limit, bytes))
                 .orElse(Verdict.WITHIN_QUOTA);
     }
 
-    private static Verdict forConsumer(Verdict verdict) {
-        if (verdict.throttleMs() == 0) {
-            return verdict;
-        }
-        int jitterMs = ThreadLocalRandom.current().nextInt(FETCH_JITTER_MS);
-        return new Verdict(
-                verdict.admitted(), Math.min(verdict.throttleMs(), MAX_THROTTLE_MS - FETCH_JITTER_MS) + jitterMs);
+    /** As in Kafka, only a consumer whose records are withheld has to pause. */
+    private Verdict admitRecords(Limit limit, long bytes) {
+        return rates.admitWithReserve(limit.metric(), limit.perSecond(), (double) bytes)
+                ? Verdict.WITHIN_QUOTA
+                : new Verdict(
+                        false, shown(limit, 1 + ThreadLocalRandom.current().nextInt(MAX_FETCH_PAUSE_MS)));
     }
 
     @Override
@@ -250,10 +253,6 @@ public final class ClientQuotas implements TrafficLimits {
                         Objects.toString(request.header().clientId(), ""));
     }
 
-    private Verdict shown(Limit limit, Verdict verdict) {
-        return new Verdict(verdict.admitted(), shown(limit, verdict.throttleMs()));
-    }
-
     /** Adds a throttle time to the client's metric, and returns it. */
     private int shown(Limit limit, int throttleMs) {
         if (throttleMs > 0) {
@@ -284,8 +283,7 @@ public final class ClientQuotas implements TrafficLimits {
             return 0;
         }
         MetricName rate = socketMetric("connection-accept-rate", Map.of("ip", address.getHostAddress()));
-        boolean admitted = limit.getAsDouble() > 0
-                && rates.admit(rate, limit.getAsDouble(), 1).admitted();
+        boolean admitted = limit.getAsDouble() > 0 && rates.admit(rate, limit.getAsDouble(), 1);
         // After a shorter hold, a client that connects in a loop would add a refused connection to each admitted one.
         return admitted ? 0 : rates.windowMs();
     }

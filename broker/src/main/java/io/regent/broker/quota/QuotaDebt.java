@@ -5,26 +5,38 @@ package io.regent.broker.quota;
  *
  * <p>A sampled rate forgets an excess when its windows have passed. A debt does not, so the quota also holds for
  * clients that return before it is paid.
+ *
+ * <p>Consumers of a backlog keep their quota in debt. A reserve lets the small responses of other consumers pass
+ * meanwhile. These add to the debt too, but the reserve fills more slowly than the quota pays. So every debt ends, and
+ * a use of any size then has its chance.
  */
 final class QuotaDebt {
+    /** The share of the quota at which the reserve fills. The rest is certain to pay off the debt. */
+    private static final double RESERVE_SHARE = 0.75;
+
     private final long burstMs;
+    private final double fullReserveMs;
     private double perSecond;
     private double unpaidMs;
+    private double reserveMs;
     private long updatedMs;
 
-    /** @param burstMs how much of the quota the clients may use in advance without being in debt */
-    QuotaDebt(double perSecond, long burstMs, long nowMs) {
+    /**
+     * @param burstMs how much of the quota the clients may use in advance without being in debt
+     * @param windowMs how long the reserve takes to fill
+     */
+    QuotaDebt(double perSecond, long burstMs, long windowMs, long nowMs) {
         this.perSecond = perSecond;
         this.burstMs = burstMs;
+        this.fullReserveMs = RESERVE_SHARE * windowMs;
+        this.reserveMs = fullReserveMs;
         this.updatedMs = nowMs;
     }
 
     /** Counts a use, and returns the debt in ms. */
     synchronized int add(double value, long nowMs) {
         payUntil(nowMs);
-        if (value > 0) {
-            unpaidMs = Math.min(Integer.MAX_VALUE, unpaidMs + value * 1_000 / perSecond);
-        }
+        unpaidMs = Math.min(Integer.MAX_VALUE, unpaidMs + costMs(value));
         return (int) Math.max(0, unpaidMs - burstMs);
     }
 
@@ -33,6 +45,19 @@ final class QuotaDebt {
         if (add(0, nowMs) > 0) {
             return false;
         }
+        add(value, nowMs);
+        return true;
+    }
+
+    /** As {@link #tryAdd}, but during a debt it still counts a use that fits into the reserve. */
+    synchronized boolean tryAddWithReserve(double value, long nowMs) {
+        if (tryAdd(value, nowMs)) {
+            return true;
+        }
+        if (costMs(value) > reserveMs) {
+            return false;
+        }
+        reserveMs -= costMs(value);
         add(value, nowMs);
         return true;
     }
@@ -46,9 +71,14 @@ final class QuotaDebt {
         perSecond = newPerSecond;
     }
 
+    private double costMs(double value) {
+        return value > 0 ? value * 1_000 / perSecond : 0;
+    }
+
     private void payUntil(long nowMs) {
         if (nowMs > updatedMs) {
             unpaidMs = Math.max(0, unpaidMs - (double) (nowMs - updatedMs));
+            reserveMs = Math.min(fullReserveMs, reserveMs + RESERVE_SHARE * (nowMs - updatedMs));
             updatedMs = nowMs;
         }
     }

@@ -112,13 +112,21 @@ final class RateLimits {
         return () -> debt.add(0, time.milliseconds());
     }
 
-    /** Admits and counts a value of any size unless there is a debt. The verdict has the debt afterwards. */
-    Verdict admit(MetricName name, double perSecond, double value) {
+    /** Admits and counts a value of any size unless there is a debt. */
+    boolean admit(MetricName name, double perSecond, double value) {
         Measured rate = measure(name, perSecond, Rate::new);
-        long nowMs = time.milliseconds();
-        boolean admitted = rate.debt().tryAdd(value, nowMs);
-        rate.sensor().record(admitted ? value : 0, nowMs, false);
-        return new Verdict(admitted, rate.debt().add(0, nowMs));
+        return recordIf(rate.debt().tryAdd(value, time.milliseconds()), rate, value);
+    }
+
+    /** As {@link #admit}, but a small value can use the reserve of the {@link QuotaDebt}. */
+    boolean admitWithReserve(MetricName name, double perSecond, double value) {
+        Measured rate = measure(name, perSecond, Rate::new);
+        return recordIf(rate.debt().tryAddWithReserve(value, time.milliseconds()), rate, value);
+    }
+
+    private boolean recordIf(boolean admitted, Measured rate, double value) {
+        rate.sensor().record(admitted ? value : 0, time.milliseconds(), false);
+        return admitted;
     }
 
     /** Gives the selected metrics their current limits, without waiting for their next use. */
@@ -201,7 +209,8 @@ final class RateLimits {
             sweepAtSize = 2 * measured.size() + 1;
             usedBytes = measured.values().stream().mapToLong(Measured::bytes).sum();
         }
-        QuotaDebt debt = new QuotaDebt(perSecond, Math.max(1L, samples - 1L) * windowMs(), time.milliseconds());
+        QuotaDebt debt =
+                new QuotaDebt(perSecond, Math.max(1L, samples - 1L) * windowMs(), windowMs(), time.milliseconds());
         Measured added = new Measured(sensor, metrics.metric(name), debt, new AtomicLong(setUps.incrementAndGet()));
         // The metric is missing if its sensor has expired just now. The next use sets it up again.
         if (added.metric() != null && measured.put(name, added) == null) {

@@ -8,9 +8,11 @@ import io.regent.broker.network.Request;
 import io.regent.broker.network.TrafficLimits.ServedRequest;
 import io.regent.broker.network.TrafficLimits.Verdict;
 import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.PriorityQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -31,6 +33,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullAndEmptySource;
 
 class ClientQuotasTest {
@@ -244,9 +247,8 @@ class ClientQuotasTest {
     void aBatchThatIsLargerThanAllWindowsStillReachesItsConsumer() {
         quotas.setClient("app", Map.of("consumer_byte_rate", "1000"));
 
-        Verdict first = quotas.admitRecords(fetch(), 30_000);
-        assertThat(first.admitted()).isTrue();
-        assertThat(first.throttleMs()).isBetween(4_800, 5_000);
+        assertThat(quotas.admitRecords(fetch(), 30_000)).isEqualTo(Verdict.WITHIN_QUOTA);
+        assertThat(quotas.admitRecords(fetch(), 30_000).throttleMs()).isBetween(1, 1_000);
         time.sleep(19_000);
         assertThat(quotas.admitRecords(fetch(), 30_000).admitted()).isFalse();
         time.sleep(1_000);
@@ -262,6 +264,75 @@ class ClientQuotasTest {
         }
 
         assertThat(quotas.admitRecords(fetch(), 900_000).admitted()).isTrue();
+    }
+
+    /** A consumer that obeys its throttle times, and whose responses all have one size. */
+    private static final class Reader {
+        final int bytes;
+        final int delayMs;
+        long dueMs;
+        long served;
+        long throttled;
+
+        /** @param delayMs the time between its polls, or for which its fetch waits for fetch.min.bytes */
+        Reader(int bytes, int delayMs) {
+            this.bytes = bytes;
+            this.delayMs = delayMs;
+        }
+    }
+
+    /** Runs a reader beside eager ones under a quota of 1 MB/s, which together they must use up and keep to. */
+    private void share(Reader reader, int others, int bytesOfOthers, int seconds) {
+        quotas.setClient("app", Map.of("consumer_byte_rate", "1000000"));
+        PriorityQueue<Reader> readers = new PriorityQueue<>(Comparator.comparingLong(each -> each.dueMs));
+        Stream.generate(() -> new Reader(bytesOfOthers, 5)).limit(others).forEach(readers::add);
+        readers.add(reader);
+        Request fetch = fetch();
+        for (long nowMs = 0; nowMs < seconds * 1_000L; ) {
+            Reader next = readers.remove();
+            time.sleep(next.dueMs - nowMs);
+            nowMs = next.dueMs;
+            Verdict verdict = quotas.admitRecords(fetch, next.bytes);
+            next.served += verdict.admitted() ? 1 : 0;
+            next.throttled += verdict.equals(Verdict.WITHIN_QUOTA) ? 0 : 1;
+            next.dueMs += verdict.throttleMs() + next.delayMs;
+            readers.add(next);
+        }
+        assertThat(readers.stream().mapToLong(each -> each.served * each.bytes).sum())
+                .isBetween(
+                        seconds * 1_000_000L,
+                        (seconds + SAMPLES + 1) * 1_000_000L + Math.max(reader.bytes, bytesOfOthers));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1000000, 500", "4, 1000000, 500", "12, 1000000, 500", "12, 1000000, 300000", "4, 30000000, 500"})
+    void aLiveConsumerIsNotThrottledBesideAReplay(int replaying, int replayedBytes, int liveBytes) {
+        Reader live = new Reader(liveBytes, 500);
+        share(live, replaying, replayedBytes, 60);
+        assertThat(live.throttled).isZero();
+        assertThat(live.served).isGreaterThanOrEqualTo(120);
+    }
+
+    @Test
+    void aLiveConsumerIsMostlyServedBesideAReplayThatUsesTheReserve() {
+        Reader live = new Reader(500, 500);
+        share(live, 12, 20_000, 300);
+        assertThat(live.served).isGreaterThan(5 * live.throttled);
+    }
+
+    @Test
+    void aConsumerThatPollsSlowlyGetsItsBacklogBesideEagerOnes() {
+        Reader slow = new Reader(1_000_000, 1_000);
+        share(slow, 4, 1_000_000, 3_000);
+        assertThat(slow.served).isGreaterThan(120);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 50000", "12, 50000", "100, 5000"})
+    void smallFetchesNeitherExceedTheQuotaNorStarveLargeBatches(int connections, int bytes) {
+        Reader large = new Reader(10_000_000, 5);
+        share(large, connections, bytes, 600);
+        assertThat(large.served).isGreaterThan(5);
     }
 
     @Test

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -124,58 +123,6 @@ class GroupProtocolClientsIT {
 
         java.awaitOwning("static", 2, "a", "c");
         assertThat(describe("static")).containsEntry(epoch, before.get(epoch));
-    }
-
-    @Test
-    @Order(1)
-    void classicStaticMembersOfJavaGetAnAddedTopic() throws Exception {
-        deployWithAddedTopic(java, "added-java");
-    }
-
-    @Test
-    @Order(1)
-    void classicStaticMembersOfLibrdkafkaGetAnAddedTopic() throws Exception {
-        deployWithAddedTopic(librdkafka(), "added-librdkafka");
-    }
-
-    /** The added topic is named like the group. */
-    private static void deployWithAddedTopic(MemberHost host, String group) throws Exception {
-        cluster.create(new NewTopic(group, 2, (short) 3));
-        startClassic(host, group, "a", "first", TOPIC);
-        host.awaitCommitted(group, written);
-        startClassic(host, group, "b", "second", TOPIC);
-        host.awaitOwning(group, 2, "a", "b");
-
-        host.stop(group, "a");
-        List<MemberHost.Event> revoked = host.revocations(group);
-        startClassic(host, group, "unchanged", "first", TOPIC);
-        host.awaitOwning(group, 2, "unchanged", "b");
-        assertThat(host.revocations(group)).isEqualTo(revoked);
-
-        host.stop(group, "b");
-        startClassic(host, group, "c", "second", TOPIC + "," + group);
-        host.await("a rebalance of " + group).until(() -> host.shares(group).equals(Map.of("unchanged", 2L, "c", 4L)));
-        host.stop(group, "unchanged");
-        startClassic(host, group, "d", "first", TOPIC + "," + group);
-        host.awaitOwning(group, 3, "c", "d");
-
-        producer.send(new ProducerRecord<>(group, "added")).get();
-        host.awaitCommitted(
-                group, Stream.concat(written.stream(), Stream.of("added")).toList());
-        host.stop(group, "c");
-        host.stop(group, "d");
-    }
-
-    /** The session is long, so that its expiry cannot cause a rebalance. */
-    private static void startClassic(MemberHost host, String group, String member, String instance, String topics) {
-        host.start(
-                group,
-                member,
-                topics,
-                "group.protocol=classic",
-                "group.instance.id=" + instance,
-                "heartbeat.interval.ms=300",
-                "session.timeout.ms=300000");
     }
 
     @Test

@@ -73,7 +73,6 @@ public final class GroupRequests {
                     requireSessionTimeout(request.sessionTimeoutMs());
                     var join = ClassicMessages.of(request);
                     partition.memory().admitMember(join, context);
-                    StaticMembers.rebalanceIfTopicsChange(groups, context, join);
                     var result = groups.classicGroupJoin(Relocated.context(context), join, joined, true);
                     if (joined.isDone()
                             && joined.join().errorCode() == Errors.UNKNOWN_MEMBER_ID.code()

@@ -7,8 +7,7 @@
  * package:
  *
  * <ul>
- *   <li>Requests: {@code GroupRequests}, {@code ModernGroupHeartbeats}, {@code GroupDescriptions},
- *       {@code StaticMembers}.
+ *   <li>Requests: {@code GroupRequests}, {@code ModernGroupHeartbeats}, {@code GroupDescriptions}.
  *   <li>Loading: {@code GroupRecordLoader}, {@code StoredModernGroups}, {@code GroupWarmUp}.
  *   <li>When changes take effect: {@code GroupWriter}, {@code UnreplicatedWrites}, {@code OpenTransactions},
  *       {@code OffsetWriters}.

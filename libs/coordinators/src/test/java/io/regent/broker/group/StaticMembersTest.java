@@ -6,17 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.log.FakeClocks;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ConsumerProtocolSubscription;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
@@ -32,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class StaticMembersTest {
     private static final String GROUP = "readers";
@@ -44,7 +39,6 @@ class StaticMembersTest {
     private LoggedPartitions partitions;
     private LocalGroupCoordinator coordinator;
     private int epoch;
-    private String protocolType = ConsumerProtocol.PROTOCOL_TYPE;
 
     @BeforeEach
     void start() {
@@ -60,113 +54,23 @@ class StaticMembersTest {
 
     @ParameterizedTest
     @CsvSource({"leader, a b c", "follower, a b c", "follower, a", "leader, a c"})
-    void otherTopicsStartARebalance(String instance, String topics) {
+    void aRestartWithOtherTopicsStartsNoRebalance(String instance, String topics) {
         formGroup();
 
-        var restarted = join(request(instance, subscription(topics.split(" "))));
-
-        assertThat(state()).isEqualTo("PreparingRebalance");
-        assertThat(restarted).isNotDone();
+        assertKeepsGeneration(instance, subscription(topics.split(" ")));
     }
 
     @Test
-    void theRebalanceWaitsForTheOtherMemberAndFencesTheReplacedOne() {
+    void aWholeDeploymentAndItsRollbackUnderAnotherCoordinatorStartNoRebalance() {
         formGroup();
-        byte[] former = subscription("a", "b");
-        String leaderId = joined("leader", former).memberId();
-        String replacedId = joined("follower", former).memberId();
-
-        var restarted = join(request("follower", subscription("c")));
-        var leader = resultOf(join(request("leader", former).setMemberId(leaderId)));
-
-        assertThat(resultOf(restarted).generationId()).isEqualTo(3);
-        assertThat(leader.members())
-                .extracting(member -> member.metadata())
-                .containsExactlyInAnyOrder(former, subscription("c"));
-        assertThat(resultOf(join(request("follower", former).setMemberId(replacedId)))
-                        .errorCode())
-                .isEqualTo(Errors.FENCED_INSTANCE_ID.code());
-    }
-
-    @Test
-    void theOnlyMemberAssignsItsNewTopicsInANewGeneration() {
-        sync(joined("only", subscription("a")));
-
-        JoinGroupResponseData restarted = joined("only", subscription("a", "b"));
-
-        assertThat(restarted.generationId()).isGreaterThan(1);
-        assertThat(restarted.skipAssignment()).isFalse();
-        assertThat(restarted.members().getFirst().metadata()).isEqualTo(subscription("a", "b"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"leader", "follower"})
-    void theRestOfASubscriptionStartsNoRebalance(String instance) {
-        formGroup();
-        assertKeepsGeneration(instance, subscription("b", "a", "b"));
-        for (short version = 0; version <= ConsumerProtocolSubscription.HIGHEST_SUPPORTED_VERSION; version++) {
-            var full = new Subscription(
-                    List.of("a", "b"),
-                    ByteBuffer.allocate(version),
-                    List.of(new TopicPartition("c", version)),
-                    version,
-                    Optional.of("rack"));
-            assertKeepsGeneration(
-                    instance,
-                    ConsumerProtocol.serializeSubscription(full, version).array());
-        }
-    }
-
-    @Test
-    void theTopicsOfAnUnknownVersionAreComparedToo() {
-        sync(joined("only", subscription("a")));
-        byte[] future = ByteBuffer.wrap(subscription("b")).putShort((short) 99).array();
-
-        assertThat(joined("only", future).generationId()).isGreaterThan(1);
-    }
-
-    @Test
-    void anUnparsableSubscriptionStartsNoRebalance() {
-        formGroup();
-        assertKeepsGeneration("follower", new byte[0]);
-        assertKeepsGeneration("follower", new byte[] {0, 0, 127, -1, -1, -1});
-        assertKeepsGeneration("follower", subscription("a", "b"));
-    }
-
-    @Test
-    void theMetadataOfAnotherProtocolTypeIsNotCompared() {
-        protocolType = "connect";
-        formGroup();
-
-        assertKeepsGeneration("follower", subscription("c"));
-    }
-
-    @Test
-    void aRefusedJoinStartsNoRebalance() {
-        formGroup();
-
-        var stale = join(request("follower", subscription("c")).setMemberId("stale"));
-        var foreign = join(request("follower", subscription("c")).setProtocolType("connect"));
-
-        assertThat(resultOf(stale).errorCode()).isEqualTo(Errors.FENCED_INSTANCE_ID.code());
-        assertThat(resultOf(foreign).errorCode()).isEqualTo(Errors.INCONSISTENT_GROUP_PROTOCOL.code());
-        assertThat(state()).isEqualTo("Stable");
-    }
-
-    @Test
-    void aCoordinatorThatTakesOverDuringTheRebalanceComparesWithTheAssignedTopics() {
-        formGroup();
-        var interrupted = join(request("follower", subscription("c")));
-        assertThat(state()).isEqualTo("PreparingRebalance");
+        assertKeepsGeneration("leader", subscription("a", "b", "c"));
+        assertKeepsGeneration("follower", subscription("a", "b", "c"));
 
         coordinator.close();
         startCoordinator();
 
-        assertThat(resultOf(interrupted).errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
+        assertKeepsGeneration("follower", subscription("a", "b"));
         assertKeepsGeneration("leader", subscription("a", "b"));
-        var repeated = join(request("follower", subscription("c")));
-        assertThat(state()).isEqualTo("PreparingRebalance");
-        assertThat(repeated).isNotDone();
     }
 
     private void startCoordinator() {
@@ -200,7 +104,6 @@ class StaticMembersTest {
         assertThat(resultOf(restarted).generationId()).isEqualTo(2);
     }
 
-    /** Keeps the order of the topics, which {@link ConsumerProtocol} would sort. */
     private static byte[] subscription(String... topics) {
         return MessageUtil.toVersionPrefixedBytes(
                 (short) 0, new ConsumerProtocolSubscription().setTopics(List.of(topics)));
@@ -212,7 +115,7 @@ class StaticMembersTest {
                 .setGroupInstanceId(instance)
                 .setSessionTimeoutMs(TIMEOUT_MS)
                 .setRebalanceTimeoutMs(TIMEOUT_MS)
-                .setProtocolType(protocolType);
+                .setProtocolType(ConsumerProtocol.PROTOCOL_TYPE);
         request.protocols().add(new JoinGroupRequestProtocol().setName("range").setMetadata(subscription));
         return request;
     }

@@ -97,6 +97,14 @@ public record GroupReport(
                         + ", and may skip new records; move it with \"regent group reset\"");
     }
 
+    public Optional<String> unreadWarning() {
+        if (group.unreadTopics().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("group " + group.id() + " subscribes to " + String.join(", ", group.unreadTopics())
+                + ", which no member reads; once all members have the same topics, add a member to start a rebalance");
+    }
+
     /** Why the coordinator would refuse to change the group's offsets; empty if the group has no members. */
     public Optional<String> whyInUse() {
         return group.members().stream()
@@ -181,6 +189,7 @@ public record GroupReport(
                 .with("lag", Group.lagOf(partitions))
                 .with("uncommitted", uncommitted())
                 .with("beyondEnd", beyondEnd())
+                .with("unreadTopics", group.unreadTopics())
                 .with("members", Lists.transform(group.members(), GroupReport::member))
                 .with("partitions", Lists.transform(partitions, each -> position(each, "committedOffset")));
     }

@@ -40,6 +40,7 @@ final class GroupDescribeCommand implements Runnable {
                                     "groups",
                                     groups.stream().map(GroupReport::document).toList()));
             groups.forEach(group -> group.warning().ifPresent(options::warn));
+            groups.forEach(group -> group.unreadWarning().ifPresent(options::warn));
         }
     }
 }

@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.SchemaException;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
@@ -136,11 +135,11 @@ public record CoordinatorClient(Connection broker, Predicate<TopicPartition> exi
                 new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(ids)),
                 DescribeGroupsResponse.class);
         return response.data().groups().stream()
-                .map(CoordinatorClient::ofClassic)
+                .map(group -> ofClassic(group, exists))
                 .toList();
     }
 
-    private static Described ofClassic(DescribeGroupsResponseData.DescribedGroup group) {
+    static Described ofClassic(DescribeGroupsResponseData.DescribedGroup group, Predicate<TopicPartition> exists) {
         boolean consumers = group.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE);
         List<Member> members = group.members().stream()
                 .map(member -> new Member(
@@ -153,7 +152,12 @@ public record CoordinatorClient(Connection broker, Predicate<TopicPartition> exi
                 .toList();
         Errors error = Errors.forCode(group.errorCode());
         return new Described(
-                new GroupOutline(group.groupId(), GroupOutline.Type.CLASSIC, group.groupState(), members),
+                new GroupOutline(
+                        group.groupId(),
+                        GroupOutline.Type.CLASSIC,
+                        group.groupState(),
+                        members,
+                        UnreadTopics.of(group, members, exists)),
                 error == Errors.NONE && group.groupState().equals(DEAD) ? Errors.GROUP_ID_NOT_FOUND : error);
     }
 
@@ -165,7 +169,8 @@ public record CoordinatorClient(Connection broker, Predicate<TopicPartition> exi
                     : ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(bytes))
                             .partitions();
             return Optional.of(new Assignment(partitions, Map.of()));
-        } catch (SchemaException e) {
+        } catch (RuntimeException unparsable) {
+            // The parser reports a wrong length with a plain RuntimeException.
             return Optional.empty();
         }
     }

@@ -14,10 +14,15 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param state in Kafka's words, such as Stable or Reconciling
  * @param members sorted by id
+ * @param unreadTopics the subscribed topics that a stable classic group is known to have assigned to nobody
  */
-public record GroupOutline(String id, Type type, String state, List<Member> members) {
+public record GroupOutline(String id, Type type, String state, List<Member> members, List<String> unreadTopics) {
     public GroupOutline {
         members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
+    }
+
+    public GroupOutline(String id, Type type, String state, List<Member> members) {
+        this(id, type, state, members, List.of());
     }
 
     /** The protocol by which the members get their assignments. */

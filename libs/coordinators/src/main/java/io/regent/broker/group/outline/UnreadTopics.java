@@ -1,0 +1,53 @@
+package io.regent.broker.group.outline;
+
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
+
+/**
+ * Finds the topics that a classic group subscribes to, but has assigned to nobody. The usual cause is a static member
+ * that restarts with one more topic, and gets its old assignment back (KAFKA-12759). Pure.
+ */
+final class UnreadTopics {
+    private static final String STABLE = "Stable";
+
+    private UnreadTopics() {}
+
+    /**
+     * Returns the sorted names; none during a rebalance, or if a member's data is not in the consumers' format.
+     *
+     * @param members the group's members with their parsed assignments
+     * @param exists whether the cluster has a partition
+     */
+    static List<String> of(DescribedGroup group, List<GroupOutline.Member> members, Predicate<TopicPartition> exists) {
+        if (!group.groupState().equals(STABLE)
+                || members.stream().anyMatch(member -> member.current().isEmpty())) {
+            return List.of();
+        }
+        Set<String> subscribed = new HashSet<>();
+        Set<String> read = new HashSet<>();
+        members.forEach(member -> member.partitions().forEach(partition -> read.add(partition.topic())));
+        try {
+            for (DescribedGroupMember member : group.members()) {
+                var subscription = ConsumerProtocol.deserializeSubscription(ByteBuffer.wrap(member.memberMetadata()));
+                subscribed.addAll(subscription.topics());
+                // A group is stable between the two rounds of a cooperative rebalance. A partition that moves is then
+                // assigned to nobody, and only the subscription of its last owner names it.
+                subscription.ownedPartitions().forEach(partition -> read.add(partition.topic()));
+            }
+        } catch (RuntimeException unparsable) {
+            // The parser reports a wrong length with a plain RuntimeException.
+            return List.of();
+        }
+        return subscribed.stream()
+                .filter(topic -> !read.contains(topic) && exists.test(new TopicPartition(topic, 0)))
+                .sorted()
+                .toList();
+    }
+}

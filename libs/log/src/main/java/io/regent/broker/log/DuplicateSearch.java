@@ -2,7 +2,9 @@ package io.regent.broker.log;
 
 import io.regent.common.Blocking;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.BatchMetadata;
@@ -17,10 +19,16 @@ import org.apache.kafka.storage.internals.log.ProducerStateEntry;
  * acknowledged five newer batches while the producer still waits for the old leader's response to older batches, which
  * the new leader has too. Retries of those would be out of order until {@code delivery.timeout.ms} has passed. Called
  * under the partition log's lock.
+ *
+ * <p>Equal sequence numbers do not prove a retry, so the records are compared too. A client that forgets a partition,
+ * as franz-go does when a topic is purged, numbers new records from 0 again. It relies on their refusal to begin a new
+ * epoch.
  */
 final class DuplicateSearch {
     /** How many offsets to search, below the batches in producer state. */
     private static final long LOOK_BACK = 5_000;
+
+    private static final int BASE_TIMESTAMP_AT = 27;
 
     private final LogSegments segments;
 
@@ -62,6 +70,21 @@ final class DuplicateSearch {
         return batch.producerId() == sent.producerId()
                 && batch.producerEpoch() == sent.producerEpoch()
                 && batch.baseSequence() == sent.baseSequence()
-                && batch.lastSequence() == sent.lastSequence();
+                && batch.lastSequence() == sent.lastSequence()
+                && Content.of(batch).equals(Content.of(sent));
+    }
+
+    /**
+     * The part of a batch that is equal in every retry. The checksum is not, because it covers the log append time.
+     *
+     * @param records the bytes after the header, whose timestamps are relative to {@code baseTimestamp}
+     */
+    private record Content(long baseTimestamp, ByteBuffer records) {
+        static Content of(RecordBatch batch) {
+            ByteBuffer bytes = ByteBuffer.allocate(batch.sizeInBytes());
+            batch.writeTo(bytes);
+            return new Content(
+                    bytes.getLong(BASE_TIMESTAMP_AT), bytes.position(DefaultRecordBatch.RECORD_BATCH_OVERHEAD));
+        }
     }
 }

@@ -8,14 +8,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Retries of a batch after which the log has got five others of the same producer. */
 class DuplicateSearchTest {
@@ -66,6 +70,29 @@ class DuplicateSearchTest {
 
         assertThatThrownBy(() -> append(log, idempotent(PRODUCER, 0, 1, record("a", "value"), record("b", "value"))))
                 .isInstanceOf(OutOfOrderSequenceException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CreateTime, producer", "CreateTime, gzip", "LogAppendTime, producer", "LogAppendTime, gzip"})
+    void anOldSequenceNumberIsAcknowledgedOnlyWithTheSameRecords(
+            String timestampType, String compression, @TempDir Path otherDir) {
+        LogFixture fixture = new LogFixture(otherDir);
+        log = fixture.open(config("message.timestamp.type", timestampType, "compression.type", compression));
+        for (int sequence = 0; sequence < 8; sequence++) {
+            append(log, batch(PRODUCER, sequence));
+        }
+        fixture.time.sleep(1_000);
+
+        for (SimpleRecord other : List.of(
+                record("a", "other"),
+                record("a", "a longer value"),
+                record("b", "value"),
+                record(LogFixture.START_MS + 1, "a", "value"))) {
+            assertThatThrownBy(() -> append(log, idempotent(PRODUCER, 0, 0, other)))
+                    .isInstanceOf(OutOfOrderSequenceException.class);
+        }
+        assertThat(append(log, batch(PRODUCER, 0)).firstOffset()).isZero();
+        assertThat(log.logEndOffset()).isEqualTo(8);
     }
 
     private static MemoryRecords batch(long producerId, int sequence) {

@@ -10,6 +10,7 @@ import io.regent.broker.standby.KeptRecord;
 import io.regent.broker.standby.StandbyLogs;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.common.runtime.Deserializer.UnknownRecordTypeException;
+import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordHelpers;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorRecordSerde;
 import io.regent.kafka4.coordinator.group.GroupCoordinatorShard;
 import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
@@ -163,7 +164,7 @@ final class GroupRecordLoader {
     private void replay(long producerId, short producerEpoch, long offset, CoordinatorRecord change) {
         Optional<String> modern = GroupRecords.modernGroupOf(change);
         if (modern.isPresent()) {
-            target.storedModernGroups().add(modern.get(), change, offset, offset < highWatermark);
+            collectModern(modern.get(), change, offset);
             return;
         }
         if (change.key() instanceof GroupMetadataKey key) {
@@ -172,6 +173,20 @@ final class GroupRecordLoader {
         target.deletedTopicOffsets().loading(change);
         groups.replay(offset, producerId, producerEpoch, change);
         target.openTransactions().replay(producerId, change);
+    }
+
+    /** The offsets of a modern group are loaded into an empty classic group, which must not outlast its deletion. */
+    private void collectModern(String group, CoordinatorRecord change, long offset) {
+        StoredModernGroups stored = target.storedModernGroups();
+        boolean existed = stored.groups().contains(group);
+        stored.add(group, change, offset, offset < highWatermark);
+        if (existed && !stored.groups().contains(group) && !target.hasOffsets(group)) {
+            groups.replay(
+                    offset,
+                    RecordBatch.NO_PRODUCER_ID,
+                    RecordBatch.NO_PRODUCER_EPOCH,
+                    GroupCoordinatorRecordHelpers.newGroupMetadataTombstoneRecord(group));
+        }
     }
 
     /**

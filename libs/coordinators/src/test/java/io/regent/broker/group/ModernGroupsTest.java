@@ -420,6 +420,9 @@ class ModernGroupsTest {
                 .filteredOn(each -> each.value() != null)
                 .extracting(CoordinatorRecord::key)
                 .containsExactly(new GroupMetadataKey().setGroup(GROUP));
+
+        groups.reload();
+        assertThat(groups.states()).as("after their tombstones are loaded").isEqualTo(Map.of(GROUP, "Empty"));
     }
 
     @Test

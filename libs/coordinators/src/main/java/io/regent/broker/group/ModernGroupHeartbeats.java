@@ -58,18 +58,23 @@ public record ModernGroupHeartbeats(GroupRequests groups, FeatureGate features, 
                         Feature.GROUP,
                         heartbeat.groupId(),
                         heartbeat.memberEpoch(),
-                        shard -> shard.consumerGroupHeartbeat(Relocated.context(client.context()), heartbeat))
+                        shard -> shard.consumerGroupHeartbeat(
+                                Relocated.context(client.context()),
+                                RepeatedHeartbeats.withoutOwnInstanceId(shard, heartbeat)))
                 .thenApply(Kafka4Response::of);
     }
 
     private CompletableFuture<Kafka4Response> ofStreams(StreamsGroupHeartbeatRequestData heartbeat) {
         requireVisible(HeartbeatChecks.validTopics(heartbeat));
         HeartbeatChecks.check(heartbeat);
-        return change(
-                        Feature.STREAMS,
-                        heartbeat.groupId(),
-                        heartbeat.memberEpoch(),
-                        shard -> shard.streamsGroupHeartbeat(Relocated.context(client.context()), heartbeat))
+        return change(Feature.STREAMS, heartbeat.groupId(), heartbeat.memberEpoch(), shard -> {
+                    var result = shard.streamsGroupHeartbeat(
+                            Relocated.context(client.context()),
+                            RepeatedHeartbeats.withoutOwnInstanceId(shard, heartbeat));
+                    RepeatedHeartbeats.addMissedTasks(
+                            shard, heartbeat, result.response().data());
+                    return result;
+                })
                 .thenCompose(this::createMissingTopics)
                 .thenApply(Kafka4Response::of);
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 public final class HeartbeatChecks {
     public static final int JOINING = 0;
-    private static final int LEAVING_TEMPORARILY = -2;
+    public static final int LEAVING_TEMPORARILY = -2;
     private static final int NO_TIMEOUT = -1;
 
     private HeartbeatChecks() {}

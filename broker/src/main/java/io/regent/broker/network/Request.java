@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -110,8 +111,8 @@ public final class Request {
     }
 
     /** Counts the records of the response against the client's quota. If false, the response must go without them. */
-    public boolean admitRecords(long bytes) {
-        return follow(responder.limits().admitRecords(this, bytes));
+    public boolean admitRecords(long bytes, LongSupplier backlogBytes) {
+        return follow(responder.limits().admitRecords(this, bytes, backlogBytes));
     }
 
     /** Whether the client has a {@code controller_mutation_rate}. */

@@ -3,6 +3,7 @@ package io.regent.broker.network;
 import java.net.InetAddress;
 import java.util.OptionalInt;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.network.ListenerName;
 
 /** Decides how long to throttle clients that exceed their quotas. Any thread may call it; only a plug-in may block. */
@@ -61,8 +62,12 @@ public interface TrafficLimits {
         return Integer.MAX_VALUE;
     }
 
-    /** Counts the records that were read for a Fetch, if they may be sent. */
-    default Verdict admitRecords(Request request, long bytes) {
+    /**
+     * Counts the records that were read for a Fetch, if they may be sent.
+     *
+     * @param backlogBytes all that the client has yet to read, including these records; only called under a quota
+     */
+    default Verdict admitRecords(Request request, long bytes, LongSupplier backlogBytes) {
         return Verdict.WITHIN_QUOTA;
     }
 

@@ -17,6 +17,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.metrics.Metrics;
@@ -202,15 +203,15 @@ public final class ClientQuotas implements TrafficLimits {
     }
 
     @Override
-    public Verdict admitRecords(Request request, long bytes) {
+    public Verdict admitRecords(Request request, long bytes, LongSupplier backlogBytes) {
         return limit(QuotaKind.FETCH, request)
-                .map(limit -> admitRecords(limit, bytes))
+                .map(limit -> admitRecords(limit, bytes, backlogBytes.getAsLong()))
                 .orElse(Verdict.WITHIN_QUOTA);
     }
 
     /** As in Kafka, only a consumer whose records are withheld has to pause. */
-    private Verdict admitRecords(Limit limit, long bytes) {
-        return rates.admitWithReserve(limit.metric(), limit.perSecond(), (double) bytes)
+    private Verdict admitRecords(Limit limit, long bytes, long backlogBytes) {
+        return rates.admitWithReserve(limit.metric(), limit.perSecond(), (double) bytes, (double) backlogBytes)
                 ? Verdict.WITHIN_QUOTA
                 : new Verdict(
                         false, shown(limit, 1 + ThreadLocalRandom.current().nextInt(MAX_FETCH_PAUSE_MS)));

@@ -6,9 +6,9 @@ package io.regent.broker.quota;
  * <p>A sampled rate forgets an excess when its windows have passed. A debt does not, so the quota also holds for
  * clients that return before it is paid.
  *
- * <p>Consumers of a backlog keep their quota in debt. A reserve lets the small responses of other consumers pass
- * meanwhile. These add to the debt too, but the reserve fills more slowly than the quota pays. So every debt ends, and
- * a use of any size then has its chance.
+ * <p>Consumers of a backlog keep their quota in debt. A reserve lets other consumers pass meanwhile. Their responses
+ * add to the debt too, but the reserve fills more slowly than the quota pays. So every debt ends, and a use of any size
+ * then has its chance.
  */
 final class QuotaDebt {
     /** The share of the quota at which the reserve fills. The rest is certain to pay off the debt. */
@@ -16,6 +16,10 @@ final class QuotaDebt {
 
     private final long burstMs;
     private final double fullReserveMs;
+
+    /** The part of the reserve that is kept for consumers which can catch up with it. */
+    private final double keptReserveMs;
+
     private double perSecond;
     private double unpaidMs;
     private double reserveMs;
@@ -23,12 +27,13 @@ final class QuotaDebt {
 
     /**
      * @param burstMs how much of the quota the clients may use in advance without being in debt
-     * @param windowMs how long the reserve takes to fill
+     * @param windowMs for how long the reserve saves up for the small responses of a backlog
      */
     QuotaDebt(double perSecond, long burstMs, long windowMs, long nowMs) {
         this.perSecond = perSecond;
         this.burstMs = burstMs;
-        this.fullReserveMs = RESERVE_SHARE * windowMs;
+        this.fullReserveMs = RESERVE_SHARE * burstMs;
+        this.keptReserveMs = RESERVE_SHARE * (burstMs - windowMs);
         this.reserveMs = fullReserveMs;
         this.updatedMs = nowMs;
     }
@@ -49,12 +54,16 @@ final class QuotaDebt {
         return true;
     }
 
-    /** As {@link #tryAdd}, but during a debt it still counts a use that fits into the reserve. */
-    synchronized boolean tryAddWithReserve(double value, long nowMs) {
+    /**
+     * As {@link #tryAdd}, but during a debt it still counts a use that the reserve can cover.
+     *
+     * @param backlog all that the consumer has yet to read, including {@code value}
+     */
+    synchronized boolean tryAddWithReserve(double value, double backlog, long nowMs) {
         if (tryAdd(value, nowMs)) {
             return true;
         }
-        if (costMs(value) > reserveMs) {
+        if (costMs(backlog) > reserveMs && costMs(value) > reserveMs - keptReserveMs) {
             return false;
         }
         reserveMs -= costMs(value);

@@ -118,10 +118,10 @@ final class RateLimits {
         return recordIf(rate.debt().tryAdd(value, time.milliseconds()), rate, value);
     }
 
-    /** As {@link #admit}, but a small value can use the reserve of the {@link QuotaDebt}. */
-    boolean admitWithReserve(MetricName name, double perSecond, double value) {
+    /** As {@link #admit}, but by {@link QuotaDebt#tryAddWithReserve}. */
+    boolean admitWithReserve(MetricName name, double perSecond, double value, double backlog) {
         Measured rate = measure(name, perSecond, Rate::new);
-        return recordIf(rate.debt().tryAddWithReserve(value, time.milliseconds()), rate, value);
+        return recordIf(rate.debt().tryAddWithReserve(value, backlog, time.milliseconds()), rate, value);
     }
 
     private boolean recordIf(boolean admitted, Measured rate, double value) {

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.NullAndEmptySource;
 
 class ClientQuotasTest {
     private static final int SAMPLES = 11;
+    private static final int ENDLESS = Integer.MAX_VALUE;
 
     private final FakeTime time = new FakeTime(1_700_000_000_000L);
     private final Metrics metrics = new Metrics(time);
@@ -236,7 +237,7 @@ class ClientQuotasTest {
         long bytes = 0;
         for (int ms = 0; ms < 60_000; ms += 10) {
             int allowed = quotas.maxRecordBytes(fetch());
-            bytes += quotas.admitRecords(fetch(), allowed).admitted() ? allowed : 0;
+            bytes += replay(allowed).admitted() ? allowed : 0;
             time.sleep(10);
         }
 
@@ -247,36 +248,38 @@ class ClientQuotasTest {
     void aBatchThatIsLargerThanAllWindowsStillReachesItsConsumer() {
         quotas.setClient("app", Map.of("consumer_byte_rate", "1000"));
 
-        assertThat(quotas.admitRecords(fetch(), 30_000)).isEqualTo(Verdict.WITHIN_QUOTA);
-        assertThat(quotas.admitRecords(fetch(), 30_000).throttleMs()).isBetween(1, 1_000);
+        assertThat(replay(30_000)).isEqualTo(Verdict.WITHIN_QUOTA);
+        assertThat(replay(30_000).throttleMs()).isBetween(1, 1_000);
         time.sleep(19_000);
-        assertThat(quotas.admitRecords(fetch(), 30_000).admitted()).isFalse();
+        assertThat(replay(30_000).admitted()).isFalse();
         time.sleep(1_000);
-        assertThat(quotas.admitRecords(fetch(), 30_000).admitted()).isTrue();
+        assertThat(replay(30_000).admitted()).isTrue();
     }
 
     @Test
     void aLargeBatchIsSentWhileHalfOfTheQuotaIsInUse() {
         quotas.setClient("app", Map.of("consumer_byte_rate", "100000"));
         for (int second = 0; second < 30; second++) {
-            assertThat(quotas.admitRecords(fetch(), 50_000)).isEqualTo(Verdict.WITHIN_QUOTA);
+            assertThat(replay(50_000)).isEqualTo(Verdict.WITHIN_QUOTA);
             time.sleep(1_000);
         }
 
-        assertThat(quotas.admitRecords(fetch(), 900_000).admitted()).isTrue();
+        assertThat(replay(900_000).admitted()).isTrue();
     }
 
     /** A consumer that obeys its throttle times, and whose responses all have one size. */
     private static final class Reader {
         final int bytes;
+        final int backlog;
         final int delayMs;
         long dueMs;
         long served;
         long throttled;
 
         /** @param delayMs the time between its polls, or for which its fetch waits for fetch.min.bytes */
-        Reader(int bytes, int delayMs) {
+        Reader(int bytes, int backlog, int delayMs) {
             this.bytes = bytes;
+            this.backlog = backlog;
             this.delayMs = delayMs;
         }
     }
@@ -285,14 +288,16 @@ class ClientQuotasTest {
     private void share(Reader reader, int others, int bytesOfOthers, int seconds) {
         quotas.setClient("app", Map.of("consumer_byte_rate", "1000000"));
         PriorityQueue<Reader> readers = new PriorityQueue<>(Comparator.comparingLong(each -> each.dueMs));
-        Stream.generate(() -> new Reader(bytesOfOthers, 5)).limit(others).forEach(readers::add);
+        Stream.generate(() -> new Reader(bytesOfOthers, ENDLESS, 5))
+                .limit(others)
+                .forEach(readers::add);
         readers.add(reader);
         Request fetch = fetch();
         for (long nowMs = 0; nowMs < seconds * 1_000L; ) {
             Reader next = readers.remove();
             time.sleep(next.dueMs - nowMs);
             nowMs = next.dueMs;
-            Verdict verdict = quotas.admitRecords(fetch, next.bytes);
+            Verdict verdict = quotas.admitRecords(fetch, next.bytes, () -> next.backlog);
             next.served += verdict.admitted() ? 1 : 0;
             next.throttled += verdict.equals(Verdict.WITHIN_QUOTA) ? 0 : 1;
             next.dueMs += verdict.throttleMs() + next.delayMs;
@@ -305,32 +310,58 @@ class ClientQuotasTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1000000, 500", "4, 1000000, 500", "12, 1000000, 500", "12, 1000000, 300000", "4, 30000000, 500"})
+    @CsvSource({
+        "1, 1000000, 500",
+        "4, 1000000, 500",
+        "12, 1000000, 500",
+        "12, 1000000, 300000",
+        "4, 30000000, 500",
+        "12, 20000, 500"
+    })
     void aLiveConsumerIsNotThrottledBesideAReplay(int replaying, int replayedBytes, int liveBytes) {
-        Reader live = new Reader(liveBytes, 500);
+        Reader live = new Reader(liveBytes, liveBytes, 500);
         share(live, replaying, replayedBytes, 60);
         assertThat(live.throttled).isZero();
         assertThat(live.served).isGreaterThanOrEqualTo(120);
     }
 
     @Test
-    void aLiveConsumerIsMostlyServedBesideAReplayThatUsesTheReserve() {
-        Reader live = new Reader(500, 500);
-        share(live, 12, 20_000, 300);
-        assertThat(live.served).isGreaterThan(5 * live.throttled);
+    void aLiveConsumerOfLargeBatchesIsNotThrottledBesideAReplay() {
+        Reader live = new Reader(5_000_000, 5_000_000, 10_000);
+        share(live, 12, 1_000_000, 60);
+        assertThat(live.throttled).isZero();
+    }
+
+    @Test
+    void aBacklogIsReadInSmallFetchesBesideLargeOnes() {
+        Reader modest = new Reader(10_000, ENDLESS, 100);
+        share(modest, 12, 1_000_000, 60);
+        assertThat(modest.throttled).isZero();
+    }
+
+    /** They ignore their throttle times, as many connections do in sum. */
+    @Test
+    void liveConsumersAreHeldToTheQuota() {
+        quotas.setClient("app", Map.of("consumer_byte_rate", "1000"));
+        long bytes = 0;
+        for (int ms = 0; ms < 300_000; ms += 10) {
+            bytes += quotas.admitRecords(fetch(), 100, () -> 100).admitted() ? 100 : 0;
+            time.sleep(10);
+        }
+        assertThat(bytes).isBetween(300_000L, 318_000L);
     }
 
     @Test
     void aConsumerThatPollsSlowlyGetsItsBacklogBesideEagerOnes() {
-        Reader slow = new Reader(1_000_000, 1_000);
+        Reader slow = new Reader(1_000_000, ENDLESS, 1_500);
         share(slow, 4, 1_000_000, 3_000);
-        assertThat(slow.served).isGreaterThan(120);
+        assertThat(slow.served).isGreaterThan(75);
     }
 
     @ParameterizedTest
     @CsvSource({"1, 50000", "12, 50000", "100, 5000"})
     void smallFetchesNeitherExceedTheQuotaNorStarveLargeBatches(int connections, int bytes) {
-        Reader large = new Reader(10_000_000, 5);
+        Reader large = new Reader(10_000_000, ENDLESS, 5);
         share(large, connections, bytes, 600);
         assertThat(large.served).isGreaterThan(5);
     }
@@ -348,7 +379,7 @@ class ClientQuotasTest {
     void changedQuotasReachTheMetricsOfIdleClients() {
         setAllQuotas(10);
         produce("app", 1);
-        quotas.admitRecords(fetch(), 1);
+        replay(1);
         create("app", 6, 1);
         quotas.connectionThrottleMs(InetAddress.getLoopbackAddress());
 
@@ -375,6 +406,10 @@ class ClientQuotasTest {
                 .mapToDouble(metric -> metric.config().quota().bound())
                 .filter(bound -> bound < Double.MAX_VALUE)
                 .toArray();
+    }
+
+    private Verdict replay(int bytes) {
+        return quotas.admitRecords(fetch(), bytes, () -> ENDLESS);
     }
 
     private static Request fetch() {

@@ -252,7 +252,7 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
     }
 
     private FetchResponse response(Request request, FetchParams params, FetchContext.Accepted context) {
-        if (!request.admitRecords(context.partitions().bytesRead())) {
+        if (!request.admitRecords(context.partitions().bytesRead(), context.partitions()::backlogBytes)) {
             return context.withoutPartitions();
         }
         short version = params.requestVersion;

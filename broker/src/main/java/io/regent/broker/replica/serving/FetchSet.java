@@ -406,6 +406,11 @@ public final class FetchSet {
         return bytes;
     }
 
+    /** The bytes that the last read would have found without limits, by {@link LogView#backlogBytes}. */
+    public long backlogBytes() {
+        return due.collected().stream().mapToLong(FetchSlot::backlogBytes).sum();
+    }
+
     /** The requested positions and limits of the partitions in the last read. */
     public Map<TopicIdPartition, FetchRequest.PartitionData> wanted() {
         Map<TopicIdPartition, FetchRequest.PartitionData> wanted = new HashMap<>();

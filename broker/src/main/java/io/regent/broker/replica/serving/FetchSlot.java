@@ -158,6 +158,13 @@ final class FetchSlot implements FetchWatchers.Watcher {
         return FetchResponse.recordsSize(data);
     }
 
+    int backlogBytes() {
+        LogView last = view;
+        return last == null || last.withheld() || wanted.fetchOffset >= last.end()
+                ? bytes()
+                : Math.max(bytes(), last.backlogBytes());
+    }
+
     /** Whether the last read found a reason to respond at once, however little data there is. */
     boolean isUrgent() {
         return view == null && refusal == Errors.NONE;

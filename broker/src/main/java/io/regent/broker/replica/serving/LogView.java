@@ -91,15 +91,29 @@ record LogView(
             if (params.isFromFollower() && throttles.holdsBackServing(partition, params.replicaId)) {
                 return OptionalInt.of(0);
             }
-            LogOffsetMetadata presentEnd = switch (isolation) {
-                case LOG_END -> log.logEndOffsetMetadata();
-                case HIGH_WATERMARK -> log.offsetSnapshot().highWatermark;
-                case TXN_COMMITTED -> log.offsetSnapshot().lastStableOffset;
-            };
-            return FetchCompletion.availableBytes(position, presentEnd, wanted.maxBytes);
+            return FetchCompletion.availableBytes(position, presentEnd(), wanted.maxBytes);
         } catch (RuntimeException e) {
             // The next read reports the error to the reader. The thread that asks may be a producer's.
             return OptionalInt.empty();
         }
+    }
+
+    /** The bytes from the fetch offset to the end, or the largest int if they span segments or are unknown. */
+    int backlogBytes() {
+        try {
+            return FetchCompletion.availableBytes(position, presentEnd(), Integer.MAX_VALUE)
+                    .orElse(Integer.MAX_VALUE);
+        } catch (RuntimeException e) {
+            // The next read reports the error, for this partition alone.
+            return Integer.MAX_VALUE;
+        }
+    }
+
+    private LogOffsetMetadata presentEnd() {
+        return switch (isolation) {
+            case LOG_END -> log.logEndOffsetMetadata();
+            case HIGH_WATERMARK -> log.offsetSnapshot().highWatermark;
+            case TXN_COMMITTED -> log.offsetSnapshot().lastStableOffset;
+        };
     }
 }

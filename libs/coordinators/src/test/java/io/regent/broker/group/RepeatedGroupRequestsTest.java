@@ -173,6 +173,7 @@ class RepeatedGroupRequestsTest {
     void aStaticMemberThatWasFencedOrHasLeftReturnsWithoutARebalance(Protocol protocol) {
         Member member = new Member(protocol, "a", "i");
         Reply joined = member.send(HeartbeatChecks.JOINING);
+        assertThat(joined.assigned()).contains(List.of(0, 1));
 
         assertThat(member.send(joined.epoch() + 1).error()).isEqualTo(Errors.FENCED_MEMBER_EPOCH);
         assertThat(member.send(HeartbeatChecks.JOINING)).isEqualTo(joined);

@@ -52,6 +52,9 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
     /** The same for a leader that may still be taking up its role. That many take about ten seconds by default. */
     private static final int LASTING_REFUSALS = 11 * RETRIES_PER_BACKOFF_STEP;
 
+    /** The size up to which a log is copied again on a mere doubt. That takes a few fetches. */
+    private static final int SMALL_LOG_BYTES = 16 * 1024 * 1024;
+
     /** A step of one partition. An exception affects no other partition. */
     private interface Step {
         FetchState take() throws IOException;
@@ -212,10 +215,10 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
      */
     private static boolean mayHideDivergence(RecordBatch next, PartitionLog log, FetchState state) {
         int epoch = next.partitionLeaderEpoch();
-        // A lost checkpoint leaves the high watermark at the log start. Only a gap is worth copying the whole log then.
-        boolean knowsWatermark = log.highWatermark() > log.logStartOffset();
+        // A lost checkpoint leaves the high watermark at the log start. Only a gap is worth copying a large log then.
+        boolean isCheap = log.highWatermark() > log.logStartOffset() || log.sizeInBytes() <= SMALL_LOG_BYTES;
         return epoch > state.lastFetchedEpoch().orElseThrow()
-                && (next.baseOffset() != log.logEndOffset() || (epoch < state.leaderEpoch() && knowsWatermark));
+                && (next.baseOffset() != log.logEndOffset() || (epoch < state.leaderEpoch() && isCheap));
     }
 
     private FollowerLog ownLog(Partition partition, FetchState state) {

@@ -287,7 +287,7 @@ class PartitionReplicationTest {
                 "compact, 1, 9, 3, 4, 1",
                 "compact, 1, 9, 6, 5, 1",
                 "compact, 0, 9, 6, 4, 0",
-                "compact, 0, 9, 3, 4, 4",
+                "compact, 0, 9, 3, 4, 0",
                 "compact, 1, 9, 3, 5, 4",
                 "compact, 1, 9, 6, 3, 7",
                 "compact, 1, 3, 3, 4, 4",
@@ -323,6 +323,19 @@ class PartitionReplicationTest {
 
         assertThat(next.offset()).isEqualTo(2);
         assertThat(partition.log().orElseThrow().sizeInBytes() == 0).isEqualTo(isEmptied);
+    }
+
+    @Test
+    void aLargeCompactedLogIsNotCopiedAgainForALostHighWatermark() {
+        follower.topicConfig.put("cleanup.policy", "compact");
+        follower.context.logs().updateConfig(TestBroker.TOPIC, follower.topicConfig);
+        MemoryRecords large = MemoryRecords.withRecords(0, Compression.NONE, 3, new SimpleRecord(new byte[17 << 20]));
+        FetchState next = replication.apply(partition, beginning, new PartitionData().setRecords(large));
+
+        assertThat(replication
+                        .apply(partition, next, answer(batch(1, 4, "b")).setHighWatermark(9))
+                        .offset())
+                .isEqualTo(2);
     }
 
     @Test

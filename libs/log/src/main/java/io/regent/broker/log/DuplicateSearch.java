@@ -1,12 +1,17 @@
 package io.regent.broker.log;
 
+import com.google.common.collect.Iterators;
+import io.regent.broker.log.batch.DecompressionBuffers;
 import io.regent.common.Blocking;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
+import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.utils.CloseableIterator;
 import org.apache.kafka.storage.internals.log.BatchMetadata;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
@@ -71,7 +76,26 @@ final class DuplicateSearch {
                 && batch.producerEpoch() == sent.producerEpoch()
                 && batch.baseSequence() == sent.baseSequence()
                 && batch.lastSequence() == sent.lastSequence()
-                && Content.of(batch).equals(Content.of(sent));
+                && (Content.of(batch).equals(Content.of(sent)) || isCompactedFrom(sent, batch));
+    }
+
+    /** Whether the cleaner has rewritten the stored batch, and it still has records, all of which were sent again. */
+    private static boolean isCompactedFrom(RecordBatch sent, RecordBatch stored) {
+        int count = stored.countOrNull();
+        if (count == 0
+                || (count == sent.countOrNull() && stored.deleteHorizonMs().isEmpty())) {
+            return false;
+        }
+        try (CloseableIterator<Record> kept = stored.streamingIterator(DecompressionBuffers.SHARED);
+                CloseableIterator<Record> all = sent.streamingIterator(DecompressionBuffers.SHARED)) {
+            return Iterators.all(kept, record -> Iterators.any(all, again -> isSame(again, record)));
+        }
+    }
+
+    private static boolean isSame(Record sent, Record stored) {
+        return sent.sequence() == stored.sequence()
+                && Objects.equals(sent.key(), stored.key())
+                && Objects.equals(sent.value(), stored.value());
     }
 
     /**

@@ -73,6 +73,8 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
     private void run() {
         if (settings.get("group.protocol").equals("streams")) {
             count();
+        } else if (settings.containsKey("state.dir")) {
+            copy();
         } else {
             consume();
         }
@@ -81,7 +83,7 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
 
     private void consume() {
         settings.put("group.id", group);
-        settings.put("enable.auto.commit", "false");
+        settings.putIfAbsent("enable.auto.commit", "false");
         settings.put("auto.offset.reset", "earliest");
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
                 var producer = settings.containsKey("transactional.id") ? transactionalProducer() : null) {
@@ -93,7 +95,7 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
             while (!stop.isDone()) {
                 ConsumerRecords<String, String> records =
                         pollOrRecover(consumer, Duration.ofMillis(300), () -> rewindToCommitted(consumer));
-                if (records.isEmpty()) {
+                if (records.isEmpty() || settings.get("enable.auto.commit").equals("true")) {
                     continue;
                 }
                 if (producer == null) {
@@ -164,9 +166,6 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
      * Writes 1, 2, 3 and so on for the records that it reads, through a repartition topic and a store with a changelog.
      */
     private void count() {
-        settings.put("application.id", group);
-        settings.put("default.key.serde", Serdes.StringSerde.class);
-        settings.put("default.value.serde", Serdes.StringSerde.class);
         settings.put("statestore.cache.max.bytes", "0");
         settings.putAll(StreamsConsumer.SETTINGS);
         StreamsBuilder builder = new StreamsBuilder();
@@ -178,6 +177,20 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
                 .mapValues(count -> Long.toString(count))
                 .process(TaskReporter::new)
                 .to(group);
+        runStreams(builder);
+    }
+
+    /** Copies each topic in a subtopology of its own. */
+    private void copy() {
+        StreamsBuilder builder = new StreamsBuilder();
+        List.of(topic.split(",")).forEach(source -> builder.stream(source).to(group));
+        runStreams(builder);
+    }
+
+    private void runStreams(StreamsBuilder builder) {
+        settings.put("application.id", group);
+        settings.put("default.key.serde", Serdes.StringSerde.class);
+        settings.put("default.value.serde", Serdes.StringSerde.class);
         try (KafkaStreams streams = new KafkaStreams(builder.build(), new StreamsConfig(settings))) {
             streams.setUncaughtExceptionHandler(error -> {
                 fail(error);

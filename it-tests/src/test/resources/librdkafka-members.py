@@ -49,9 +49,13 @@ def consume(stop, group, name, topic, *settings):
         if record is None:
             continue
         if record.error():
+            # A subscribed topic may be created later.
+            if record.error().code() == KafkaError.UNKNOWN_TOPIC_OR_PART:
+                continue
             raise KafkaException(record.error())
-        commit(consumer, stop)
-        say(f"committed {group} {name} {record.value().decode()}")
+        if "enable.auto.commit=true" not in settings:
+            commit(consumer, stop)
+            say(f"committed {group} {name} {record.value().decode()}")
     consumer.close()
     say(f"stopped {group} {name} {topic}")
 

@@ -127,6 +127,27 @@ class GroupProtocolClientsIT {
 
     @Test
     @Order(1)
+    void classicStaticMembersOfStreamsKeepWorkingHalfwayThroughADeploymentThatAddsATopic() throws Exception {
+        try (Admin admin = cluster.admin();
+                var generations = new Generations(cluster.bootstrap())) {
+            var site = new StaticGroup.Site(cluster, admin, producer, generations, java, stateDirectory);
+            var group = new StaticGroup(site, StaticGroup.Client.STREAMS, "deployed");
+            group.createExtraTopic();
+            group.form(StaticGroup.Topics.MAIN);
+
+            group.deploy(StaticGroup.LEADER, StaticGroup.Topics.BOTH);
+
+            assertThat(group.progress()).isEqualTo(StaticGroup.Progress.WORKS);
+            assertThat(group.rebalances()).isZero();
+            assertThat(group.leavesExtraTopicUnread()).isTrue();
+            group.assertDescribedTruthfully();
+            group.stop(StaticGroup.LEADER);
+            group.stop(StaticGroup.FOLLOWER);
+        }
+    }
+
+    @Test
+    @Order(1)
     void runningGroupsAreUpgradedAndDowngraded() throws Exception {
         String cooperative = "partition.assignment.strategy=" + CooperativeStickyAssignor.class.getName();
         List<String> groups = List.of("mixed", "upgraded", "downgraded");

@@ -109,6 +109,21 @@ public interface BrokerLink extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Whether a broker may understand a {@link HandoverQuestion}: it is Regent's, and its ApiVersions response has not
+     * shown otherwise. That includes a broker to which the term has no connection yet.
+     */
+    default boolean mayAskLeader(BrokerRegistration broker) {
+        return false;
+    }
+
+    /**
+     * Sends a question to a leader, after the announcements that are queued for it, and without delaying later ones.
+     * Questions to one broker keep their order. Each that names a successor is followed by at most one
+     * {@link LinkEvent.LeaderReported} with its id, which is empty if the broker has no connection or refuses.
+     */
+    default void askLeader(Term term, int brokerId, long questionId, HandoverQuestion question) {}
+
     /** Discards everything that is unsent: the term is over. */
     void endTerm();
 

@@ -1,6 +1,8 @@
 package io.regent.controller.port;
 
 import io.regent.controller.core.event.Event;
+import io.regent.metadata.PartitionId;
+import java.util.Map;
 
 /** What the {@link BrokerLink} reports to the loop about the announcements of one term. */
 public sealed interface LinkEvent {
@@ -23,6 +25,11 @@ public sealed interface LinkEvent {
      * @param isStandbyBehind whether the broker still reads the coordinators' logs, or could not be asked
      */
     record CaughtUp(int controllerEpoch, int brokerId, boolean isStandbyBehind) implements LinkEvent {}
+
+    /** The result of {@link BrokerLink#askLeader}. A broker that does not know the question counts as ready. */
+    record LeaderReported(
+            int controllerEpoch, int brokerId, long questionId, Map<PartitionId, HandoverQuestion.Readiness> partitions)
+            implements LinkEvent {}
 
     /** Every live broker has acknowledged everything announced so far. */
     record AllAcknowledged(int controllerEpoch) implements LinkEvent {}

@@ -1,0 +1,37 @@
+package io.regent.controller.port;
+
+import io.regent.metadata.PartitionId;
+import java.util.SortedMap;
+
+/**
+ * What the controller asks a leader before a planned change: whether each successor has all records that were
+ * acknowledged with {@code acks=1}. The leader responds at once, and holds such writes back from then on. The
+ * controller repeats the question until the successor is ready. Immutable: the maps are never changed.
+ *
+ * @param withdrawn the leader epoch of each partition whose change will not take place, so that its hold ends
+ */
+public record HandoverQuestion(
+        SortedMap<PartitionId, Successor> successors, SortedMap<PartitionId, Integer> withdrawn) {
+    /** How long a leader holds writes back at most. Repeating the question does not extend that time. */
+    public static final long HOLD_MS = 3_000;
+
+    /**
+     * The broker that is to lead next.
+     *
+     * @param leaderEpoch the epoch in which the asked broker leads
+     * @param isLastChoice whether it will lead even if it is unfit, in which case the leader treats it as fit
+     */
+    public record Successor(int leaderEpoch, int brokerId, boolean isLastChoice) {}
+
+    /** The leader's response for one partition. */
+    public enum Readiness {
+        /** The successor has the last record that was appended with {@code acks=1}, or the hold is turned off. */
+        READY,
+        /** The successor lacks such records, or the broker has yet to learn that it leads in this epoch. */
+        BEHIND,
+        /** The successor could not take writes. No hold has begun. */
+        UNFIT,
+        /** The broker no longer leads in this epoch. */
+        NOT_LEADER
+    }
+}

@@ -10,6 +10,7 @@ import io.regent.controller.link.transport.BrokerTransport;
 import io.regent.controller.link.transport.Connector;
 import io.regent.controller.link.transport.LinkSettings;
 import io.regent.controller.link.transport.Obstacle;
+import io.regent.controller.port.HandoverQuestion;
 import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -79,10 +80,12 @@ final class BrokerChannel implements Reconnector.Owner {
     private final Outbox outbox;
     private final RequestSource requests;
     private final QueryChannel queries;
+    private final LeaderQuestions questions;
     private final CatchUpReport catchUp = new CatchUpReport();
 
     private volatile BrokerRegistration broker;
     private volatile Suspicion suspicion = Suspicion.NEVER;
+    private volatile boolean mayKnowHandovers = true;
 
     /** Whether the channel has yet to find out if the broker has metadata from an earlier controller. */
     private boolean needsMetadataCheck = true;
@@ -131,6 +134,7 @@ final class BrokerChannel implements Reconnector.Owner {
         this.outbox = new Outbox(broker.id(), settings.maxRequestBytes() / 10 * 9);
         this.requests = new RequestSource(broker, shared, outbox);
         this.queries = new QueryChannel(term, broker, eventLoop, shared::publish);
+        this.questions = new LeaderQuestions(broker, shared);
     }
 
     BrokerRegistration broker() {
@@ -196,6 +200,22 @@ final class BrokerChannel implements Reconnector.Owner {
         });
     }
 
+    /** Whether no connection has shown that the broker does not know a {@link HandoverQuestion}. */
+    boolean mayKnowHandovers() {
+        return mayKnowHandovers;
+    }
+
+    void askLeader(long questionId, HandoverQuestion question) {
+        eventLoop.execute(() -> {
+            questions.add(questionId, question);
+            if (isReady()) {
+                sendNext();
+            } else {
+                questions.giveUp();
+            }
+        });
+    }
+
     void query(BrokerQuery query) {
         eventLoop.execute(() -> queries.add(query));
     }
@@ -231,6 +251,7 @@ final class BrokerChannel implements Reconnector.Owner {
         queries.moveTo(at);
         reconnector.moveTo(at);
         if (at.isEmpty()) {
+            questions.giveUp();
             allAcknowledged();
         }
     }
@@ -330,11 +351,13 @@ final class BrokerChannel implements Reconnector.Owner {
 
     @Override
     public void disconnected() {
+        questions.giveUp();
         catchUp.giveUp();
     }
 
     /** Starts to send over a new connection, beginning with the request that was in flight on the previous one. */
     private void begin(BrokerConnection made) {
+        mayKnowHandovers = made.knowsHandovers();
         reconnector.use(made);
         if (inFlight != null) {
             send(made, inFlight);
@@ -356,7 +379,10 @@ final class BrokerChannel implements Reconnector.Owner {
                 deletionsSent = deletionsQueued;
             }
             send(connection, next.get());
-        } else if (requests.isEmpty()) {
+            return;
+        }
+        questions.sendOver(connection);
+        if (requests.isEmpty()) {
             allAcknowledged();
             catchUp.caughtUp(connection);
         }

@@ -12,6 +12,7 @@ import io.regent.controller.link.transport.NettyTransport;
 import io.regent.controller.link.transport.Obstacle;
 import io.regent.controller.port.BrokerLink;
 import io.regent.controller.port.BrokerSurvey;
+import io.regent.controller.port.HandoverQuestion;
 import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
@@ -312,6 +313,23 @@ public final class BrokerChannels implements BrokerLink {
         }
         channel.reportWhenCaughtUp(checksStandby);
         return true;
+    }
+
+    @Override
+    public boolean mayAskLeader(BrokerRegistration broker) {
+        BrokerChannel channel = channels.get(broker.id());
+        return broker.tag().isPresent()
+                && (channel == null || !isSame(channel.broker(), broker) || channel.mayKnowHandovers());
+    }
+
+    @Override
+    public void askLeader(Term term, int brokerId, long questionId, HandoverQuestion question) {
+        BrokerChannel channel = channels.get(brokerId);
+        if (channel != null && context.term().equals(term)) {
+            channel.askLeader(questionId, question);
+        } else if (!question.successors().isEmpty()) {
+            listener.accept(new LinkEvent.LeaderReported(term.epoch(), brokerId, questionId, Map.of()));
+        }
     }
 
     @Override

@@ -40,6 +40,11 @@ public interface BrokerConnection extends AutoCloseable {
      */
     CompletableFuture<BrokerResponse> send(Body body);
 
+    /** Whether the broker's ApiVersions response shows that it knows the question of {@link HandoverTags}. */
+    default boolean knowsHandovers() {
+        return false;
+    }
+
     /**
      * Whether the broker has metadata about any live broker. It has none if no controller has sent it anything since it
      * started. Only Apache Kafka's brokers are checked, because they may lose data if their first requests contain only

@@ -169,21 +169,24 @@ final class NettyConnection implements BrokerConnection {
 
     /** A broker that does not support this version responds in version 0 with an error (KIP-511). */
     private void requestVersions(short version) {
-        var unused = send(Body.of(
-                        new ApiVersionsRequest.Builder().build(version).data(), version))
-                .thenAccept(received -> {
-                    ApiVersionsResponse response = received.as(ApiVersionsResponse.class);
-                    Errors error = Errors.forCode(response.data().errorCode());
-                    if (error == Errors.UNSUPPORTED_VERSION && version > 0) {
-                        requestVersions((short) 0);
-                    } else if (error != Errors.NONE) {
-                        fail("the broker responded to ApiVersions with " + error);
-                    } else {
-                        versions = response;
-                        onVersions.accept(response);
-                        expectedId.ifPresentOrElse(this::confirmId, this::ready);
-                    }
-                });
+        ApiVersionsRequestData request =
+                new ApiVersionsRequest.Builder().build(version).data();
+        if (version > 0) {
+            HandoverTags.addSupportTo(request);
+        }
+        var unused = send(Body.of(request, version)).thenAccept(received -> {
+            ApiVersionsResponse response = received.as(ApiVersionsResponse.class);
+            Errors error = Errors.forCode(response.data().errorCode());
+            if (error == Errors.UNSUPPORTED_VERSION && version > 0) {
+                requestVersions((short) 0);
+            } else if (error != Errors.NONE) {
+                fail("the broker responded to ApiVersions with " + error);
+            } else {
+                versions = response;
+                onVersions.accept(response);
+                expectedId.ifPresentOrElse(this::confirmId, this::ready);
+            }
+        });
     }
 
     private void confirmId(int brokerId) {
@@ -253,6 +256,11 @@ final class NettyConnection implements BrokerConnection {
         return versions.data().finalizedFeaturesEpoch() != ApiVersionsResponse.UNKNOWN_FINALIZED_FEATURES_EPOCH
                 || version(ApiKeys.API_VERSIONS, API_VERSIONS_OF_KAFKA_39).isEmpty()
                 || versions.apiVersion(ApiKeys.ENVELOPE.id) != null;
+    }
+
+    @Override
+    public boolean knowsHandovers() {
+        return versions != null && HandoverTags.showsSupport(versions.data());
     }
 
     @Override

@@ -1,0 +1,162 @@
+package io.regent.controller.link.transport;
+
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.port.HandoverQuestion;
+import io.regent.controller.port.HandoverQuestion.Readiness;
+import io.regent.controller.port.HandoverQuestion.Successor;
+import io.regent.metadata.PartitionId;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.StopReplicaRequestData;
+import org.apache.kafka.common.message.StopReplicaResponseData;
+import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.protocol.types.ArrayOf;
+import org.apache.kafka.common.protocol.types.Field;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.protocol.types.Schema;
+import org.apache.kafka.common.protocol.types.SchemaException;
+import org.apache.kafka.common.protocol.types.Struct;
+import org.apache.kafka.common.protocol.types.Type;
+import org.apache.kafka.common.requests.StopReplicaRequest;
+import org.apache.kafka.common.requests.StopReplicaResponse;
+
+/**
+ * The wire format of a {@link HandoverQuestion}: a tagged field of a StopReplica request that names no replica. That
+ * request carries the controller's and the broker's epochs, and needs CLUSTER_ACTION. The same field of the response
+ * has one byte for each successor, in the order of their partitions.
+ *
+ * <p>The controller adds an empty field to its ApiVersions request, which a broker returns if it knows the question.
+ */
+public final class HandoverTags {
+
+    private static final int SUPPORT = 20_400;
+    private static final int QUESTION = 20_401;
+    private static final short STOP_REPLICA_VERSION = 3;
+
+    /** The position of each value is its code on the wire. */
+    private static final List<Readiness> CODES =
+            List.of(Readiness.READY, Readiness.BEHIND, Readiness.UNFIT, Readiness.NOT_LEADER);
+
+    private static final Field.Str TOPIC = new Field.Str("topic", "");
+    private static final Field.Int32 PARTITION = new Field.Int32("partition", "");
+    private static final Field.Int32 LEADER_EPOCH = new Field.Int32("leader_epoch", "");
+    private static final Field.Int32 BROKER = new Field.Int32("broker", "");
+    private static final Field.Bool LAST_CHOICE = new Field.Bool("last_choice", "");
+    private static final Schema SUCCESSOR = new Schema(TOPIC, PARTITION, LEADER_EPOCH, BROKER, LAST_CHOICE);
+    private static final Schema WITHDRAWAL = new Schema(TOPIC, PARTITION, LEADER_EPOCH);
+
+    /**
+     * The question consists of these two arrays. Bytes after them are ignored, so that a later release can add more.
+     */
+    private static final Type SUCCESSORS = new ArrayOf(SUCCESSOR);
+
+    private static final Type WITHDRAWALS = new ArrayOf(WITHDRAWAL);
+
+    private HandoverTags() {}
+
+    /** Marks an ApiVersions request or response of version 3 or later: its sender knows the question. */
+    public static void addSupportTo(Message apiVersions) {
+        apiVersions.unknownTaggedFields().add(new RawTaggedField(SUPPORT, new byte[0]));
+    }
+
+    public static boolean showsSupport(Message apiVersions) {
+        return field(apiVersions, SUPPORT).isPresent();
+    }
+
+    public static Body request(Term term, long brokerEpoch, HandoverQuestion question) {
+        Object[] successors = question.successors().entrySet().stream()
+                .map(each -> entry(SUCCESSOR, each.getKey(), each.getValue().leaderEpoch())
+                        .set(BROKER, each.getValue().brokerId())
+                        .set(LAST_CHOICE, each.getValue().isLastChoice()))
+                .toArray();
+        Object[] withdrawals = question.withdrawn().entrySet().stream()
+                .map(each -> entry(WITHDRAWAL, each.getKey(), each.getValue()))
+                .toArray();
+        ByteBuffer bytes = ByteBuffer.allocate(SUCCESSORS.sizeOf(successors) + WITHDRAWALS.sizeOf(withdrawals));
+        SUCCESSORS.write(bytes, successors);
+        WITHDRAWALS.write(bytes, withdrawals);
+        StopReplicaRequestData request = new StopReplicaRequestData()
+                .setControllerId(term.controllerId())
+                .setControllerEpoch(term.epoch())
+                .setBrokerEpoch(brokerEpoch);
+        request.unknownTaggedFields().add(new RawTaggedField(QUESTION, bytes.array()));
+        return Body.of(request, STOP_REPLICA_VERSION);
+    }
+
+    private static Struct entry(Schema schema, PartitionId id, int leaderEpoch) {
+        return new Struct(schema)
+                .set(TOPIC, id.topic())
+                .set(PARTITION, id.partition())
+                .set(LEADER_EPOCH, leaderEpoch);
+    }
+
+    /**
+     * Returns the question; empty for an ordinary StopReplica request.
+     *
+     * @throws InvalidRequestException if the question cannot be parsed
+     */
+    public static Optional<HandoverQuestion> questionIn(StopReplicaRequest request) {
+        return field(request.data(), QUESTION)
+                .map(ByteBuffer::wrap)
+                .map(bytes -> new HandoverQuestion(
+                        read(
+                                SUCCESSORS,
+                                bytes,
+                                it -> new Successor(it.get(LEADER_EPOCH), it.get(BROKER), it.get(LAST_CHOICE))),
+                        read(WITHDRAWALS, bytes, it -> it.get(LEADER_EPOCH))));
+    }
+
+    private static <T> SortedMap<PartitionId, T> read(Type array, ByteBuffer bytes, Function<Struct, T> value) {
+        SortedMap<PartitionId, T> entries = new TreeMap<>();
+        try {
+            for (Object element : (Object[]) array.read(bytes)) {
+                Struct entry = (Struct) element;
+                entries.put(new PartitionId(entry.get(TOPIC), entry.get(PARTITION)), value.apply(entry));
+            }
+        } catch (SchemaException | BufferUnderflowException e) {
+            throw new InvalidRequestException("Cannot parse the controller's question about a handover", e);
+        }
+        return entries;
+    }
+
+    /** Builds the response, and calls {@code readiness} once for each successor of the question. */
+    public static StopReplicaResponse response(
+            HandoverQuestion question, BiFunction<PartitionId, Successor, Readiness> readiness) {
+        ByteBuffer codes = ByteBuffer.allocate(question.successors().size());
+        question.successors()
+                .forEach((id, successor) -> codes.put((byte) CODES.indexOf(readiness.apply(id, successor))));
+        StopReplicaResponseData response = new StopReplicaResponseData();
+        response.unknownTaggedFields().add(new RawTaggedField(QUESTION, codes.array()));
+        return new StopReplicaResponse(response);
+    }
+
+    /** Returns the leader's report, without unknown codes. It is empty if the broker has refused the question. */
+    public static Map<PartitionId, Readiness> reportIn(StopReplicaResponse response, HandoverQuestion question) {
+        ByteBuffer codes = ByteBuffer.wrap(field(response.data(), QUESTION).orElse(new byte[0]));
+        Map<PartitionId, Readiness> report = new TreeMap<>();
+        if (codes.remaining() == question.successors().size()) {
+            for (PartitionId id : question.successors().keySet()) {
+                int code = Byte.toUnsignedInt(codes.get());
+                if (code < CODES.size()) {
+                    report.put(id, CODES.get(code));
+                }
+            }
+        }
+        return report;
+    }
+
+    private static Optional<byte[]> field(Message message, int tag) {
+        return message.unknownTaggedFields().stream()
+                .filter(field -> field.tag() == tag)
+                .map(RawTaggedField::data)
+                .findFirst();
+    }
+}

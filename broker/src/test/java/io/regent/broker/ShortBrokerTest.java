@@ -63,7 +63,7 @@ class ShortBrokerTest {
 
     @Test
     void staleMarksOfTheOldReleaseAreRemovedAndACurrentOneMovesLeadership() throws Exception {
-        String marks = "{'version':1,'maintenance':[],'drained':[7],'short_of_space':%s}".replace("'", "\"");
+        String marks = "{'version':1,'maintenance':[],'drained':[7],'later':1,'short_of_space':%s}".replace("'", "\"");
         try (TestCluster cluster = new TestCluster(dir)) {
             cluster.start(2, SHORT);
             try (var zooKeeper = Curators.connect(cluster.zooKeeperConnect(), 30_000, 30_000, ZkSecurity.NONE)) {

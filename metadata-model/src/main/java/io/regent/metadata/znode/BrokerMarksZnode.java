@@ -3,6 +3,7 @@ package io.regent.metadata.znode;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.Replicas;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,15 +17,29 @@ public final class BrokerMarksZnode {
     public static final String PATH = "/regent/marks";
 
     private static final int FORMAT_VERSION = 1;
+    private static final Set<String> FIELDS = Set.of("version", "maintenance", "drained", "left_maintenance");
 
     private BrokerMarksZnode() {}
 
     public static byte[] encode(BrokerMarks marks) {
-        return encode(marks, Replicas.of());
+        return Json.object(fields(marks));
     }
 
-    private static byte[] encode(BrokerMarks marks, Replicas shortOfSpace) {
-        return Json.object(json -> {
+    /**
+     * Replaces the operators' marks, and keeps all other fields. A znode that the controller cannot read is replaced
+     * entirely, so that a command repairs it.
+     */
+    public static byte[] rewrite(byte[] stored, BrokerMarks marks) {
+        try {
+            decodeForController(stored);
+        } catch (BadZnodeException absentOrInvalid) {
+            return encode(marks);
+        }
+        return Json.rewrite(stored, FIELDS, fields(marks));
+    }
+
+    private static Json.Writing fields(BrokerMarks marks) {
+        return json -> {
             json.writeNumberField("version", FORMAT_VERSION);
             JsonFields.writeObjects(json, "maintenance", marks.maintenance().entrySet(), mark -> {
                 json.writeNumberField("id", mark.getKey());
@@ -34,10 +49,7 @@ public final class BrokerMarksZnode {
             if (!marks.leftMaintenance().isEmpty()) {
                 JsonFields.write(json, "left_maintenance", Replicas.of(marks.leftMaintenance()));
             }
-            if (!shortOfSpace.isEmpty()) {
-                JsonFields.write(json, "short_of_space", shortOfSpace);
-            }
-        });
+        };
     }
 
     public static BrokerMarks decode(byte[] data) throws BadZnodeException {
@@ -62,9 +74,15 @@ public final class BrokerMarksZnode {
     public static Optional<byte[]> retainShortages(byte[] data, IntPredicate keep) {
         try {
             Replicas marked = Replicas.of(Tree.read(PATH, data, FORMAT_VERSION).ids("short_of_space"));
-            return marked.stream().allMatch(keep)
-                    ? Optional.empty()
-                    : Optional.of(encode(decode(data), marked.filter(keep)));
+            Replicas kept = marked.filter(keep);
+            if (kept.equals(marked)) {
+                return Optional.empty();
+            }
+            return Optional.of(Json.rewrite(data, Set.of("short_of_space"), json -> {
+                if (!kept.isEmpty()) {
+                    JsonFields.write(json, "short_of_space", kept);
+                }
+            }));
         } catch (BadZnodeException absentOrInvalid) {
             return Optional.empty();
         }

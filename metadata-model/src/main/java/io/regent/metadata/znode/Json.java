@@ -2,6 +2,8 @@ package io.regent.metadata.znode;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 
 /** Turns JSON objects into a znode's bytes, and such bytes into text. Used by any thread. */
 final class Json {
@@ -38,6 +41,30 @@ final class Json {
             throw new UncheckedIOException("failed to write JSON to a memory buffer", e);
         }
         return bytes.toByteArray();
+    }
+
+    /**
+     * The JSON object with the stored fields that the writer does not own, which may belong to another release, and
+     * then its own.
+     *
+     * @param stored a valid JSON object
+     * @param owned the names of all fields that {@code fields} may write
+     */
+    static byte[] rewrite(byte[] stored, Set<String> owned, Writing fields) {
+        return object(json -> {
+            try (JsonParser parser = FACTORY.createParser(stored)) {
+                parser.nextToken();
+                while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                    if (owned.contains(parser.currentName())) {
+                        parser.nextToken();
+                        parser.skipChildren();
+                    } else {
+                        json.copyCurrentStructure(parser);
+                    }
+                }
+            }
+            fields.to(json);
+        });
     }
 
     /**

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * {@code /regent/plan}, the head of the plan, and {@code /regent/moves/ID/N}, its moves in chunks. The chunks are
@@ -28,6 +30,20 @@ public final class PlanZnodes {
     private static final int FORMAT_VERSION = 1;
 
     private static final Pattern ID = Pattern.compile("[\\w-]{1,64}");
+    private static final Set<String> HEAD_FIELDS = Stream.concat(
+                    Stream.of(
+                            "version",
+                            "id",
+                            "origin",
+                            "created",
+                            "moves",
+                            "emptied",
+                            "command",
+                            "bytes_per_second",
+                            "moves_per_broker",
+                            "continues"),
+                    Stream.of(PlanHead.Risk.values()).map(PlanZnodes::fieldOf))
+            .collect(Collectors.toUnmodifiableSet());
 
     private PlanZnodes() {}
 
@@ -43,7 +59,21 @@ public final class PlanZnodes {
     }
 
     public static byte[] encode(PlanHead head) {
-        return Json.object(json -> {
+        return Json.object(fields(head));
+    }
+
+    /** Changes the head of the stored plan, and keeps the fields that this release does not know. */
+    public static byte[] rewrite(byte[] stored, PlanHead head) {
+        try {
+            decodeHead(stored);
+        } catch (BadZnodeException absentOrInvalid) {
+            return encode(head);
+        }
+        return Json.rewrite(stored, HEAD_FIELDS, fields(head));
+    }
+
+    private static Json.Writing fields(PlanHead head) {
+        return json -> {
             json.writeNumberField("version", FORMAT_VERSION);
             json.writeStringField("id", head.id());
             JsonFields.write(json, "origin", head.origin());
@@ -57,7 +87,7 @@ public final class PlanZnodes {
                 json.writeBooleanField(fieldOf(risk), true);
             }
             JsonFields.write(json, "continues", head.continues());
-        });
+        };
     }
 
     public static PlanHead decodeHead(byte[] data) throws BadZnodeException {

@@ -189,7 +189,9 @@ public final class OperationZnodes {
 
     /** Replaces the marks. Returns false and writes nothing if the marks have changed since they were read. */
     public CompletableFuture<Boolean> setMarks(Stored read, BrokerMarks next) {
-        return swap(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.encode(next), List.of());
+        return dataOf(BrokerMarksZnode.PATH)
+                .thenCompose(data -> swap(
+                        BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.rewrite(data, next), List.of()));
     }
 
     /**
@@ -197,7 +199,20 @@ public final class OperationZnodes {
      * read.
      */
     public CompletableFuture<Boolean> setHead(Stored read, PlanHead next) {
-        return swap(PlanZnodes.HEAD, read.headZnode(), PlanZnodes.encode(next), List.of());
+        return setHead(read, next, List.of());
+    }
+
+    private CompletableFuture<Boolean> setHead(Stored read, PlanHead next, List<Op> others) {
+        return dataOf(PlanZnodes.HEAD)
+                .thenCompose(data -> swap(PlanZnodes.HEAD, read.headZnode(), PlanZnodes.rewrite(data, next), others));
+    }
+
+    /**
+     * Reads the data whose foreign fields a write must keep. If it is newer than the caller's state, that write fails.
+     */
+    private CompletableFuture<byte[]> dataOf(String path) {
+        return RetriedCall.call(session, handle -> handle.read(path))
+                .thenApply(znode -> znode.map(Znode::data).orElseGet(() -> new byte[0]));
     }
 
     /**
@@ -211,8 +226,14 @@ public final class OperationZnodes {
     }
 
     private CompletableFuture<Boolean> storePlan(Stored read, Plan plan, BrokerMarks marks, List<Op> others) {
-        List<Op> ops = new ArrayList<>(others);
-        ops.add(write(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.encode(marks)));
+        return dataOf(BrokerMarksZnode.PATH).thenCompose(data -> {
+            List<Op> ops = new ArrayList<>(others);
+            ops.add(write(BrokerMarksZnode.PATH, read.marksZnode(), BrokerMarksZnode.rewrite(data, marks)));
+            return replacePlan(read, plan, ops);
+        });
+    }
+
+    private CompletableFuture<Boolean> replacePlan(Stored read, Plan plan, List<Op> ops) {
         String id = plan.head().id();
         return RetriedCall.call(session, handle -> handle.children(PlanZnodes.MOVES))
                 .thenCompose(older -> storeChunks(plan)
@@ -280,11 +301,7 @@ public final class OperationZnodes {
      */
     public CompletableFuture<Boolean> cancelHealing(Stored read, ZnodeCopy<HealingReport> report, HealingReport next) {
         PlanHead cancelled = read.openPlan().orElseThrow().withCommand(PlanHead.Command.CANCEL);
-        return swap(
-                PlanZnodes.HEAD,
-                read.headZnode(),
-                PlanZnodes.encode(cancelled),
-                List.of(write(HealingZnode.PATH, report, HealingZnode.encode(next))));
+        return setHead(read, cancelled, List.of(write(HealingZnode.PATH, report, HealingZnode.encode(next))));
     }
 
     private CompletableFuture<Boolean> storeChunks(Plan plan) {

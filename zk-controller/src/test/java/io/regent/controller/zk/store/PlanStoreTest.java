@@ -16,6 +16,7 @@ import io.regent.metadata.PlanHead;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.Throttle;
 import io.regent.metadata.TopicId;
+import io.regent.metadata.znode.BrokerMarksZnode;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.PlanZnodes;
@@ -165,6 +166,54 @@ class PlanStoreTest extends LossyStore {
         assertThat(get(znodes.read()).marks()).isEqualTo(first);
         assertThat(zk.exists(PlanZnodes.HEAD)).isFalse();
         assertThat(zk.exists(PlanZnodes.chunksPath("late"))).isFalse();
+    }
+
+    @Test
+    void writersOfMarksKeepTheFieldsOfOtherReleases() throws Exception {
+        BrokerMarks left = BrokerMarks.NONE
+                .withDrained(Set.of(2))
+                .withMaintenance(Set.of(2), 5)
+                .withoutMaintenance(Set.of(2));
+        get(znodes.setMarks(get(znodes.read()), left));
+        String foreign = "\"short_of_space\":[1],\"later\":{\"drained\":[0.5,null]}";
+        addFields(BrokerMarksZnode.PATH, foreign);
+
+        assertThat(get(znodes.setMarks(get(znodes.read()), BrokerMarks.NONE))).isTrue();
+        assertThat(zk.read(BrokerMarksZnode.PATH)).contains(foreign).doesNotContain("left_maintenance");
+
+        assertThat(get(znodes.storePlan(get(znodes.read()), plan("p", 1), left)))
+                .isTrue();
+        assertThat(zk.read(BrokerMarksZnode.PATH)).contains(foreign);
+        assertThat(get(znodes.read()).marks()).isEqualTo(left);
+    }
+
+    @Test
+    void aFieldThatMakesTheMarksUnreadableIsNotKept() throws Exception {
+        get(znodes.setMarks(get(znodes.read()), BrokerMarks.NONE));
+        addFields(BrokerMarksZnode.PATH, "\"short_of_space\":true");
+
+        get(znodes.setMarks(get(znodes.read()), BrokerMarks.NONE));
+
+        assertThat(zk.read(BrokerMarksZnode.PATH)).doesNotContain("short_of_space");
+    }
+
+    @Test
+    void aPlanKeepsTheFieldsOfOtherReleasesUntilItIsReplaced() throws Exception {
+        Plan plan = plan("p", 1);
+        get(znodes.storePlan(get(znodes.read()), plan, BrokerMarks.NONE));
+        addFields(PlanZnodes.HEAD, "\"accepts_later\":true");
+        PlanHead paused = plan.head().withCommand(PlanHead.Command.PAUSE);
+
+        get(znodes.setHead(get(znodes.read()), paused));
+        assertThat(get(znodes.read()).head()).contains(paused);
+        assertThat(zk.read(PlanZnodes.HEAD)).contains("accepts_later");
+
+        get(znodes.storePlan(get(znodes.read()), plan("next", 1), BrokerMarks.NONE));
+        assertThat(zk.read(PlanZnodes.HEAD)).doesNotContain("accepts_later");
+    }
+
+    private void addFields(String path, String fields) throws Exception {
+        zk.set(path, "{" + fields + "," + zk.read(path).substring(1));
     }
 
     @Test
